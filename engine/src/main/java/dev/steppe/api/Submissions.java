@@ -28,9 +28,7 @@ final class Submissions {
                     answers.subList(first, answers.size()).toArray(CompletableFuture<?>[]::new));
             if (!part.isDone() || part.isCompletedExceptionally()) {
                 // Derived from a future of the engine, so that a callback cannot wait for it either.
-                return answers.get(answers.size() - 1)
-                        .thenCompose(unused -> part)
-                        .thenCompose(unused -> answers());
+                return answers.get(answers.size() - 1).thenCompose(_ -> part).thenCompose(_ -> answers());
             }
         }
         return CompletableFuture.completedFuture(

@@ -277,7 +277,7 @@ public final class Worker implements AutoCloseable {
         @Override
         public void send(long callNumber, SessionRequest request) {
             try {
-                var unused = transport
+                var _ = transport
                         .exchange(request)
                         .whenComplete((response, failure) -> onResponse(callNumber, response, failure));
             } catch (Throwable failure) {

@@ -30,7 +30,7 @@ final class RejectionTracker {
 
     /** Counts a refused plan; returns the refusals within the window if the node must become ineligible now, else 0. */
     int note(String nodeId, long nowMs) {
-        ArrayDeque<Long> times = refusedAtMs.computeIfAbsent(nodeId, unused -> new ArrayDeque<>());
+        ArrayDeque<Long> times = refusedAtMs.computeIfAbsent(nodeId, _ -> new ArrayDeque<>());
         times.add(nowMs);
         while (times.getFirst() <= nowMs - rule.windowMs()) {
             times.removeFirst();

@@ -124,7 +124,7 @@ public final class Occupancy {
         for (Held.Port port : held.ports()) {
             if (port.number() >= 0 && port.number() <= PORT_MAX) {
                 (port.shared()
-                                ? sharedByAddress.computeIfAbsent(port.address(), unused -> new BitSet())
+                                ? sharedByAddress.computeIfAbsent(port.address(), _ -> new BitSet())
                                 : portsOf(port.address()))
                         .set(port.number());
             }
@@ -197,7 +197,7 @@ public final class Occupancy {
     }
 
     private BitSet portsOf(String address) {
-        return portsByAddress.computeIfAbsent(address, unused -> new BitSet());
+        return portsByAddress.computeIfAbsent(address, _ -> new BitSet());
     }
 
     private static void reserve(BitSet taken, PortRange range) {

@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -149,7 +150,7 @@ final class WireCursor {
             texts.add(utf8(at + TEXT_LENGTH_BYTES, length));
             at += TEXT_LENGTH_BYTES + length;
         }
-        return texts;
+        return Collections.unmodifiableList(texts);
     }
 
     /** Reads a value. */

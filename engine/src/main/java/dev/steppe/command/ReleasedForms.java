@@ -23,37 +23,36 @@ final class ReleasedForms {
     private ReleasedForms() {}
 
     static Command current(ReleasedForm form) {
-        if (form instanceof SubmitJob submit) {
-            return new Submit(item(submit));
-        } else if (form instanceof SubmitJobs batch) {
-            return new Submit(batch.jobs().stream().map(ReleasedForms::item).toList());
-        } else if (form instanceof SubmitWithSource submit) {
-            return new Submit(item(submit));
-        } else if (form instanceof SubmitJobsWithSources batch) {
-            return new Submit(batch.jobs().stream().map(ReleasedForms::item).toList());
-        } else if (form instanceof SubmitWithPriority submit) {
-            return new Submit(item(submit.submission()).with(Submission.EVAL_PRIORITY, submit.evalPriority()));
-        } else if (form instanceof StageWithSource stage) {
-            return stage.stage().withSource(stage.source());
-        } else if (form instanceof ScaleWithEvent scale) {
-            // The releases refused an empty event as unreadable, but the option would take it for none.
-            return scale.scaling().withEvent(scale.event().lengthBytes() == 0 ? Opaque.of("?") : scale.event());
-        } else if (form instanceof DispatchJob dispatch) {
-            return new Dispatch(item(dispatch));
-        } else if (form instanceof DispatchNamed named) {
-            return new Dispatch(item(named.dispatch()).named(named.name()));
-        } else if (form instanceof DispatchWithPriority dispatch) {
-            return new Dispatch(
-                    dispatch.name().isEmpty() ? item(dispatch) : item(dispatch).named(dispatch.name()));
-        } else if (form instanceof DispatchJobs batch) {
-            return new Dispatch(batch.dispatches().stream()
-                    .map(dispatch -> item(dispatch).named(dispatch.name()))
-                    .toList());
-        } else if (form instanceof ReportAllocations report) {
-            return Command.Report.of(item(report));
-        }
-        return Command.Report.batch(
-                ((ReportNodes) form).reports().stream().map(ReleasedForms::item).toList());
+        return switch (form) {
+            case SubmitJob submit -> new Submit(item(submit));
+            case SubmitJobs batch ->
+                new Submit(batch.jobs().stream().map(ReleasedForms::item).toList());
+            case SubmitWithSource submit -> new Submit(item(submit));
+            case SubmitJobsWithSources batch ->
+                new Submit(batch.jobs().stream().map(ReleasedForms::item).toList());
+            case SubmitWithPriority submit ->
+                new Submit(item(submit.submission()).with(Submission.EVAL_PRIORITY, submit.evalPriority()));
+            case StageWithSource stage -> stage.stage().withSource(stage.source());
+            case ScaleWithEvent scale -> {
+                // The releases refused an empty event as unreadable, but the option would take it for none.
+                yield scale.scaling().withEvent(scale.event().lengthBytes() == 0 ? Opaque.of("?") : scale.event());
+            }
+            case DispatchJob dispatch -> new Dispatch(item(dispatch));
+            case DispatchNamed named -> new Dispatch(item(named.dispatch()).named(named.name()));
+            case DispatchWithPriority dispatch ->
+                new Dispatch(
+                        dispatch.name().isEmpty()
+                                ? item(dispatch)
+                                : item(dispatch).named(dispatch.name()));
+            case DispatchJobs batch ->
+                new Dispatch(batch.dispatches().stream()
+                        .map(dispatch -> item(dispatch).named(dispatch.name()))
+                        .toList());
+            case ReportAllocations report -> Command.Report.of(item(report));
+            case null, default ->
+                Command.Report.batch(((ReportNodes) form)
+                        .reports().stream().map(ReleasedForms::item).toList());
+        };
     }
 
     private static Submission item(SubmitJob form) {

@@ -71,7 +71,7 @@ public final class DeadlineQueue<K extends Comparable<K>> {
             remove(key);
         }
         Collections.sort(due);
-        return due;
+        return Collections.unmodifiableList(due);
     }
 
     /** Removes all deadlines. */

@@ -57,7 +57,7 @@ public final class ConditionCache {
         if (deviceMatches.size() == SETS_MAX) {
             deviceMatches.clear();
         }
-        return deviceMatches.computeIfAbsent(request, unused -> DeviceMatch.of(request, parser));
+        return deviceMatches.computeIfAbsent(request, _ -> DeviceMatch.of(request, parser));
     }
 
     /** The first reason why the node does not meet conditions of this cache; null if it does. */
@@ -118,8 +118,7 @@ public final class ConditionCache {
     private Numbered shared(Job job, TaskGroup group, ConditionParser parser) {
         Numbered known = byTemplate.get(job, group);
         if (known == null) {
-            known = byRequirements.computeIfAbsent(
-                    GroupRequirements.of(job, group), unused -> numbered(job, group, parser));
+            known = byRequirements.computeIfAbsent(GroupRequirements.of(job, group), _ -> numbered(job, group, parser));
             byTemplate.put(job, group, known);
         }
         return known;

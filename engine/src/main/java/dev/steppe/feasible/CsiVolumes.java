@@ -145,8 +145,7 @@ final class CsiVolumes {
             for (Volume.Claim claim : volume.claims()) {
                 Allocation by = context.proposal().view().allocation(claim.allocation());
                 if (volume.kind() == Volume.Kind.CSI && by != null && !by.isTerminal()) {
-                    byNode.computeIfAbsent(by.nodeId(), unused -> new ArrayList<>())
-                            .add(new Use(by.id(), volume));
+                    byNode.computeIfAbsent(by.nodeId(), _ -> new ArrayList<>()).add(new Use(by.id(), volume));
                 }
             }
         }

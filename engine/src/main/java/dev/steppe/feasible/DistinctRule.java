@@ -110,7 +110,7 @@ interface DistinctRule {
         public void count(NodeRow node, int by) {
             String value = property.valueOn(node.node());
             if (value != null) {
-                counts.computeIfAbsent(value, unused -> new int[1])[0] += by;
+                counts.computeIfAbsent(value, _ -> new int[1])[0] += by;
             }
         }
 

@@ -75,7 +75,7 @@ final class FleetCensus {
             surveys.clear();
             cohorts = count(group.view());
         }
-        FleetFeasibility survey = surveys.computeIfAbsent(verdicts, unused -> new FleetFeasibility(group, cohorts));
+        FleetFeasibility survey = surveys.computeIfAbsent(verdicts, _ -> new FleetFeasibility(group, cohorts));
         if (surveys.size() > SURVEYS_MAX) {
             surveys.remove(surveys.keySet().iterator().next());
         }
@@ -119,7 +119,7 @@ final class FleetCensus {
         }
         if (nameOfClass[computedClass] == 0) {
             String name = view.nodeAt(ordinal).node().nodeClass();
-            nameOfClass[computedClass] = nameNumbers.computeIfAbsent(name, unused -> nameNumbers.size() + 1);
+            nameOfClass[computedClass] = nameNumbers.computeIfAbsent(name, _ -> nameNumbers.size() + 1);
         }
         int family = families.known(ordinal, fleet);
         if (family < 0) {

@@ -10,6 +10,7 @@ import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.reason.CodedReason;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -81,7 +82,7 @@ public final class GroupConditions {
                 drivers.add(task.driver());
             }
         }
-        return drivers;
+        return Collections.unmodifiableList(drivers);
     }
 
     private static void addConstraints(

@@ -14,6 +14,7 @@ import dev.steppe.state.proposal.ProposedState;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -185,7 +186,7 @@ public final class GroupFeasibility {
             }
             unmet.add(constraint.condition().written());
         }
-        return unmet;
+        return Collections.unmodifiableList(unmet);
     }
 
     /** The results for all ready nodes, without volumes and distinct constraints. The latest are cached. */

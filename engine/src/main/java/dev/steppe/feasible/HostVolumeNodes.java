@@ -75,7 +75,7 @@ final class HostVolumeNodes {
             }
         }
         for (String name : names) {
-            byName.computeIfAbsent(name, unused -> new IntHashSet()).add(ordinal);
+            byName.computeIfAbsent(name, _ -> new IntHashSet()).add(ordinal);
         }
         namesOfNode.set(ordinal, names);
     }

@@ -70,10 +70,10 @@ final class LimitOrder {
         AllocationId winner = row.history().preemptedBy();
         Holder holder = new Holder(row.id(), Objects.requireNonNullElse(winner, row.id()));
         for (int i = 0; i < held.size(); i++) {
-            holders.computeIfAbsent(held.nameAt(i), unused -> new ArrayList<>()).add(holder);
+            holders.computeIfAbsent(held.nameAt(i), _ -> new ArrayList<>()).add(holder);
         }
         if (winner != null) {
-            victimsByHeir.computeIfAbsent(winner, unused -> new ArrayList<>()).add(row);
+            victimsByHeir.computeIfAbsent(winner, _ -> new ArrayList<>()).add(row);
         }
         AllocationId heir = heirOf(row.history());
         if (heir != null) {

@@ -145,7 +145,7 @@ final class NodeFamilies {
         Example example = examples[nodeClass % EXAMPLES_MAX];
         if (example == null || example.nodeClass != nodeClass || !areEquippedAlike(example.node, node)) {
             int next = numbers.size();
-            example = new Example(nodeClass, node, numbers.computeIfAbsent(traitsOf(nodeClass, node), unused -> next));
+            example = new Example(nodeClass, node, numbers.computeIfAbsent(traitsOf(nodeClass, node), _ -> next));
             examples[nodeClass % EXAMPLES_MAX] = example;
         }
         return example.family;

@@ -18,6 +18,7 @@ import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.VerifyView;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -206,9 +207,7 @@ public final class StartOrder {
             if (row.isShuttingDown()) {
                 Name name = new Name(
                         row.job(), row.group(), row.ordinal(), row.origin().canary());
-                shuttingDownByName
-                        .computeIfAbsent(name, unused -> new TreeSet<>())
-                        .add(row.id());
+                shuttingDownByName.computeIfAbsent(name, _ -> new TreeSet<>()).add(row.id());
             }
         }
     }
@@ -278,7 +277,7 @@ public final class StartOrder {
             long spare = WHOLE_DEVICE - sum(live, device::shareOf) - sum(awaited, device::shareOf);
             addLacking(unstarted, awaited, device::shareOf, spare, lacking);
         }
-        return lacking;
+        return Collections.unmodifiableSet(lacking);
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.steppe.pipeline.RunEnds;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,7 +103,7 @@ final class CollectionCommands {
                     state.taskStates(row.id()),
                     state.allocationFields(row.id())));
         }
-        return collected;
+        return Collections.unmodifiableList(collected);
     }
 
     private static CollectionChecks rules(EntryTx entry, Command.Collect command) {

@@ -77,7 +77,7 @@ final class HandOver {
         for (Heir heir : heirs) {
             NodeRow node = state.node(heir.nodeId());
             if (node != null) {
-                freeBefore.computeIfAbsent(heir.nodeId(), unused -> freeOn(node));
+                freeBefore.computeIfAbsent(heir.nodeId(), _ -> freeOn(node));
             }
         }
         CommandOutcome outcome = ends.get();

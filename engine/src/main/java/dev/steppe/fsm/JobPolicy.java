@@ -63,29 +63,23 @@ public final class JobPolicy {
 
     /** Why the region does not admit the command; null if it does. A batch is refused for its first refused item. */
     public @Nullable Refusal check(Command command, StateReads state) {
-        if (command instanceof Command.Submit submit) {
-            return firstOf(submit.items(), item -> check(item, state));
-        } else if (command instanceof Command.Dispatch dispatch) {
-            return firstOf(dispatch.items(), item -> check(item, state));
-        } else if (command instanceof Command.ScaleGroup scaling) {
-            return checkScaling(scaling, state);
-        } else if (command instanceof Command.RevertJob revert) {
-            return checkRevert(revert, state);
-        } else if (command instanceof Command.StageJob stage) {
-            return checkStage(stage.spec(), state);
-        } else if (command instanceof Command.LaunchPeriodic launch) {
-            return checkLaunch(launch, state);
-        } else if (command instanceof Command.AdoptJobs adopt) {
-            return check(Command.AdoptWork.of(adopt), state);
-        } else if (command instanceof Command.AdoptWork adopt) {
-            boolean isAdmitted = firstOf(adopt.jobs(), work -> checkAdopted(work.job(), state)) == null;
-            return isAdmitted ? null : checkAdoption(state, adopt.jobs(), /* mayOverfill= */ false);
-        } else if (command instanceof Command.ResumePipeline resumption) {
-            return checkResumption(resumption, state);
-        } else if (command instanceof Command.DeregisterJob stop) {
-            return checkOptionalPriority(stop.evalPriority());
-        }
-        return command instanceof Command.WithKeyValues combined ? check(combined.command(), state) : null;
+        return switch (command) {
+            case Command.Submit submit -> firstOf(submit.items(), item -> check(item, state));
+            case Command.Dispatch dispatch -> firstOf(dispatch.items(), item -> check(item, state));
+            case Command.ScaleGroup scaling -> checkScaling(scaling, state);
+            case Command.RevertJob revert -> checkRevert(revert, state);
+            case Command.StageJob stage -> checkStage(stage.spec(), state);
+            case Command.LaunchPeriodic launch -> checkLaunch(launch, state);
+            case Command.AdoptJobs adopt -> check(Command.AdoptWork.of(adopt), state);
+            case Command.AdoptWork adopt -> {
+                boolean isAdmitted = firstOf(adopt.jobs(), work -> checkAdopted(work.job(), state)) == null;
+                yield isAdmitted ? null : checkAdoption(state, adopt.jobs(), /* mayOverfill= */ false);
+            }
+            case Command.ResumePipeline resumption -> checkResumption(resumption, state);
+            case Command.DeregisterJob stop -> checkOptionalPriority(stop.evalPriority());
+            case null, default ->
+                command instanceof Command.WithKeyValues combined ? check(combined.command(), state) : null;
+        };
     }
 
     private static <T> @Nullable Refusal firstOf(List<T> items, Function<T, @Nullable Refusal> check) {

@@ -141,7 +141,7 @@ final class OldCollectionPolicy implements CollectionChecks {
     }
 
     private BatchRun runOf(JobVersion job) {
-        return runs.computeIfAbsent(job.key(), unused -> BatchRun.of(state, job));
+        return runs.computeIfAbsent(job.key(), _ -> BatchRun.of(state, job));
     }
 
     private boolean isNeverRescheduled(Allocation row, TaskGroup group) {
@@ -282,6 +282,6 @@ final class OldCollectionPolicy implements CollectionChecks {
     }
 
     private OldJobSummary summaryOf(JobKey key) {
-        return summaries.computeIfAbsent(key, unused -> new OldJobSummary(state, key));
+        return summaries.computeIfAbsent(key, _ -> new OldJobSummary(state, key));
     }
 }

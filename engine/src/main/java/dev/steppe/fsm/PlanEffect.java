@@ -183,7 +183,7 @@ final class PlanEffect {
                 ids.add(refused.previous());
             }
         }
-        return ids;
+        return Collections.unmodifiableSet(ids);
     }
 
     private void updates() {

@@ -154,7 +154,7 @@ public final class ReplayAudit {
         for (Objection objection : objectionsOfEntry) {
             Doubt doubt = Doubt.of(index, objection);
             if (!confirmed.contains(doubt.pairing())) {
-                doubts.computeIfAbsent(objection.plan().evalId(), unused -> new ArrayList<>())
+                doubts.computeIfAbsent(objection.plan().evalId(), _ -> new ArrayList<>())
                         .add(doubt);
             }
         }

@@ -25,27 +25,28 @@ import org.jspecify.annotations.Nullable;
 public record RequestedJob(Job spec, Opaque source) {
     /** The versions that {@code command} would store; none if it names a job, version or group that is missing. */
     public static List<RequestedJob> allOf(Command command, StateReads state) {
-        if (command instanceof Command.Submit submit) {
-            List<RequestedJob> jobs = new ArrayList<>(submit.items().size());
-            for (Submission item : submit.items()) {
-                jobs.add(new RequestedJob(specOf(item, state), item.source()));
+        return switch (command) {
+            case Command.Submit submit -> {
+                List<RequestedJob> jobs = new ArrayList<>(submit.items().size());
+                for (Submission item : submit.items()) {
+                    jobs.add(new RequestedJob(specOf(item, state), item.source()));
+                }
+                yield Collections.unmodifiableList(jobs);
             }
-            return jobs;
-        } else if (command instanceof Command.StageJob stage) {
-            return only(stage.spec(), stage.source());
-        } else if (command instanceof Command.RevertJob revert) {
-            JobVersion target = state.jobVersion(revert.job(), revert.version());
-            return target == null ? List.of() : only(target.spec(), Opaque.NONE);
-        } else if (command instanceof Command.ScaleGroup scaling) {
-            return ofScaling(scaling, state.job(scaling.job()));
-        } else if (command instanceof Command.AdoptJobs adopt) {
-            return allOf(Command.AdoptWork.of(adopt), state);
-        } else if (command instanceof Command.AdoptWork adopt) {
-            return adopt.jobs().stream()
-                    .map(adopted -> new RequestedJob(adopted.job(), Opaque.NONE))
-                    .toList();
-        }
-        return command instanceof Command.WithKeyValues combined ? allOf(combined.command(), state) : List.of();
+            case Command.StageJob stage -> only(stage.spec(), stage.source());
+            case Command.RevertJob revert -> {
+                JobVersion target = state.jobVersion(revert.job(), revert.version());
+                yield target == null ? List.of() : only(target.spec(), Opaque.NONE);
+            }
+            case Command.ScaleGroup scaling -> ofScaling(scaling, state.job(scaling.job()));
+            case Command.AdoptJobs adopt -> allOf(Command.AdoptWork.of(adopt), state);
+            case Command.AdoptWork adopt ->
+                adopt.jobs().stream()
+                        .map(adopted -> new RequestedJob(adopted.job(), Opaque.NONE))
+                        .toList();
+            case null, default ->
+                command instanceof Command.WithKeyValues combined ? allOf(combined.command(), state) : List.of();
+        };
     }
 
     /** The job of {@code item}, with what it preserves of the stored one. */

@@ -46,8 +46,7 @@ final class VolumeClaims {
             boolean isBehindPlugin = request.kind() == VolumeAsk.Kind.CSI;
             Volume volume = isBehindPlugin ? volumeOf(entry, row, request) : directoryOf(entry, row, request);
             if (volume != null) {
-                Added added =
-                        byVolume.computeIfAbsent(volume.id(), unused -> new Added(new ArrayList<>(), new TreeSet<>()));
+                Added added = byVolume.computeIfAbsent(volume.id(), _ -> new Added(new ArrayList<>(), new TreeSet<>()));
                 added.claims.add(new Volume.Claim(row.id(), row.slot().job(), group.name(), !request.readOnly()));
                 if (!isBehindPlugin) {
                     added.stickyGroups.add(group.name());

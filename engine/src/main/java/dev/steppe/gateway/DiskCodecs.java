@@ -36,22 +36,26 @@ final class DiskCodecs {
     /** Writes a message from its kind on; false if it is about something else. */
     static boolean put(GatewayMessage message, WireWriter out) {
         long requestId = message.requestId();
-        if (message instanceof GatewayMessage.ReadPredecessors read) {
-            BasicCodecs.ALLOCATION_ID.put(
-                    read.allocation(), out.u8(GatewayCodec.READ_PREDECESSORS).i64(requestId));
-        } else if (message instanceof GatewayMessage.Predecessors found) {
-            PREDECESSORS.put(
-                    found.predecessors(), out.u8(GatewayCodec.PREDECESSORS).i64(requestId));
-        } else if (message instanceof ReadDisks read) {
-            IDS.put(
-                    read.allocations(),
-                    out.u8(GatewayCodec.READ_DISKS).i64(requestId).text(read.nodeId()));
-        } else if (message instanceof Disks disks) {
-            IDS.put(disks.collectedIds(), out.u8(GatewayCodec.DISKS).i64(requestId));
-            AWAITED.put(disks.awaited(), out);
-            out.var(disks.forcedIndex());
-        } else {
-            return false;
+        switch (message) {
+            case GatewayMessage.ReadPredecessors read ->
+                BasicCodecs.ALLOCATION_ID.put(
+                        read.allocation(),
+                        out.u8(GatewayCodec.READ_PREDECESSORS).i64(requestId));
+            case GatewayMessage.Predecessors found ->
+                PREDECESSORS.put(
+                        found.predecessors(), out.u8(GatewayCodec.PREDECESSORS).i64(requestId));
+            case ReadDisks read ->
+                IDS.put(
+                        read.allocations(),
+                        out.u8(GatewayCodec.READ_DISKS).i64(requestId).text(read.nodeId()));
+            case Disks disks -> {
+                IDS.put(disks.collectedIds(), out.u8(GatewayCodec.DISKS).i64(requestId));
+                AWAITED.put(disks.awaited(), out);
+                out.var(disks.forcedIndex());
+            }
+            case null, default -> {
+                return false;
+            }
         }
         return true;
     }

@@ -288,21 +288,20 @@ public final class GatewayCodec {
     }
 
     private void encodeRequestOfServer(OfServer request) {
-        if (request instanceof Read read) {
-            writer.u8(READ).i64(read.requestId());
-        } else if (request instanceof Collect collect) {
-            writer.u8(COLLECT).i64(collect.requestId());
-        } else if (request instanceof DeleteEvaluations delete) {
-            writer.u8(DELETE_EVALUATIONS).i64(delete.requestId());
-            writer.var(delete.evaluations().size());
-            delete.evaluations().forEach(writer::i64);
-        } else if (request instanceof DescribeMembers describe) {
-            writer.u8(DESCRIBE_MEMBERS).i64(describe.requestId());
-        } else if (request instanceof ChangeMembers change) {
-            writer.u8(CHANGE_MEMBERS).i64(change.requestId()).word(change.change());
-            writer.i32(change.memberId()).text(change.host()).i32(change.port());
-        } else {
-            throw Invariant.broken("a request that has no codec", request.toString());
+        switch (request) {
+            case Read read -> writer.u8(READ).i64(read.requestId());
+            case Collect collect -> writer.u8(COLLECT).i64(collect.requestId());
+            case DeleteEvaluations delete -> {
+                writer.u8(DELETE_EVALUATIONS).i64(delete.requestId());
+                writer.var(delete.evaluations().size());
+                delete.evaluations().forEach(writer::i64);
+            }
+            case DescribeMembers describe -> writer.u8(DESCRIBE_MEMBERS).i64(describe.requestId());
+            case ChangeMembers change -> {
+                writer.u8(CHANGE_MEMBERS).i64(change.requestId()).word(change.change());
+                writer.i32(change.memberId()).text(change.host()).i32(change.port());
+            }
+            case null, default -> throw Invariant.broken("a request that has no codec", request.toString());
         }
     }
 

@@ -312,7 +312,7 @@ public final class LeaderRequests {
     }
 
     void onUp(int memberId, Link link) {
-        links.computeIfAbsent(memberId, unused -> new ArrayList<>()).add(link);
+        links.computeIfAbsent(memberId, _ -> new ArrayList<>()).add(link);
         onNewLeader();
     }
 
@@ -353,7 +353,7 @@ public final class LeaderRequests {
     }
 
     void onDown(int memberId, Link link) {
-        links.computeIfPresent(memberId, (unused, all) -> all.remove(link) && all.isEmpty() ? null : all);
+        links.computeIfPresent(memberId, (_, all) -> all.remove(link) && all.isEmpty() ? null : all);
         List<Pending> lost = new ArrayList<>();
         for (Iterator<Pending> each = sent.values().iterator(); each.hasNext(); ) {
             Pending request = each.next();

@@ -27,20 +27,29 @@ final class RightsCodecs {
 
     /** Writes a message from its kind on; false if it is about something else. */
     static boolean put(GatewayMessage message, WireWriter out) {
-        if (message instanceof ReadRights read) {
-            out.u8(READ_RIGHTS).i64(read.requestId()).text(read.secretHash());
-        } else if (message instanceof TokenRights rights) {
-            out.u8(TOKEN_RIGHTS).i64(rights.requestId()).flag(rights.hasAcls()).flag(rights.copiesTokens());
-            BasicCodecs.OPAQUE.put(rights.token(), out);
-            ROWS.put(rights.policies(), out);
-        } else if (message instanceof SignIdentity sign) {
-            BasicCodecs.ALLOCATION_ID.put(
-                    sign.allocation(), out.u8(SIGN_IDENTITY).i64(sign.requestId()));
-            out.text(sign.task()).text(sign.name());
-        } else if (message instanceof SignedIdentity signed) {
-            out.u8(SIGNED_IDENTITY).i64(signed.requestId()).text(signed.jwt()).i64(signed.expirationTimeMs());
-        } else {
-            return false;
+        switch (message) {
+            case ReadRights read -> out.u8(READ_RIGHTS).i64(read.requestId()).text(read.secretHash());
+            case TokenRights rights -> {
+                out.u8(TOKEN_RIGHTS)
+                        .i64(rights.requestId())
+                        .flag(rights.hasAcls())
+                        .flag(rights.copiesTokens());
+                BasicCodecs.OPAQUE.put(rights.token(), out);
+                ROWS.put(rights.policies(), out);
+            }
+            case SignIdentity sign -> {
+                BasicCodecs.ALLOCATION_ID.put(
+                        sign.allocation(), out.u8(SIGN_IDENTITY).i64(sign.requestId()));
+                out.text(sign.task()).text(sign.name());
+            }
+            case SignedIdentity signed ->
+                out.u8(SIGNED_IDENTITY)
+                        .i64(signed.requestId())
+                        .text(signed.jwt())
+                        .i64(signed.expirationTimeMs());
+            case null, default -> {
+                return false;
+            }
         }
         return true;
     }

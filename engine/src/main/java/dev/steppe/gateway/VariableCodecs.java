@@ -44,29 +44,36 @@ final class VariableCodecs {
     /** Writes a message from its kind on; false if it is about something else. */
     static boolean put(GatewayMessage message, WireWriter out) {
         long requestId = message.requestId();
-        if (message instanceof ReadVariables read && read.paths().isEmpty()) {
-            put(read.allocation(), out.u8(GatewayCodec.READ_VARIABLES).i64(requestId));
-        } else if (message instanceof ReadVariables read) {
-            put(
-                    read.allocation(),
-                    out.u8(GatewayCodec.READ_VARIABLES_WITH_PATHS).i64(requestId));
-            BasicCodecs.TEXTS.put(read.paths(), out);
-        } else if (message instanceof ReadTaskVariable read) {
-            put(read.allocation(), out.u8(READ_TASK_VARIABLE).i64(requestId))
-                    .text(read.task())
-                    .text(read.path());
-        } else if (message instanceof WatchVariables watch) {
-            boolean hasPaths =
-                    watch.known().stream().anyMatch(mark -> !mark.paths().isEmpty());
-            out.u8(hasPaths ? GatewayCodec.WATCH_VARIABLES_WITH_PATHS : GatewayCodec.WATCH_VARIABLES);
-            (hasPaths ? MARKS_WITH_PATHS : MARKS)
-                    .put(watch.known(), out.i64(requestId).text(watch.nodeId()));
-        } else if (message instanceof Variables found) {
-            VARIABLES.put(found.variables(), out.u8(GatewayCodec.VARIABLES).i64(requestId));
-        } else if (message instanceof ChangedVariables changed) {
-            MARKS.put(changed.changed(), out.u8(GatewayCodec.CHANGED_VARIABLES).i64(requestId));
-        } else {
-            return false;
+        switch (message) {
+            case ReadVariables read
+            when read.paths().isEmpty() ->
+                put(read.allocation(), out.u8(GatewayCodec.READ_VARIABLES).i64(requestId));
+            case ReadVariables read -> {
+                put(
+                        read.allocation(),
+                        out.u8(GatewayCodec.READ_VARIABLES_WITH_PATHS).i64(requestId));
+                BasicCodecs.TEXTS.put(read.paths(), out);
+            }
+            case ReadTaskVariable read ->
+                put(read.allocation(), out.u8(READ_TASK_VARIABLE).i64(requestId))
+                        .text(read.task())
+                        .text(read.path());
+            case WatchVariables watch -> {
+                boolean hasPaths =
+                        watch.known().stream().anyMatch(mark -> !mark.paths().isEmpty());
+                out.u8(hasPaths ? GatewayCodec.WATCH_VARIABLES_WITH_PATHS : GatewayCodec.WATCH_VARIABLES);
+                (hasPaths ? MARKS_WITH_PATHS : MARKS)
+                        .put(watch.known(), out.i64(requestId).text(watch.nodeId()));
+            }
+            case Variables found ->
+                VARIABLES.put(found.variables(), out.u8(GatewayCodec.VARIABLES).i64(requestId));
+            case ChangedVariables changed ->
+                MARKS.put(
+                        changed.changed(),
+                        out.u8(GatewayCodec.CHANGED_VARIABLES).i64(requestId));
+            case null, default -> {
+                return false;
+            }
         }
         return true;
     }

@@ -119,16 +119,15 @@ final class JobAdmission {
 
     /** A refusal may name a fault of the stored job instead, so it reads that job even if an admission does not. */
     private boolean readsChangingJob(Command command, boolean isRefused, StateView view) {
-        if (command instanceof Command.WithKeyValues combined) {
-            return readsChangingJob(combined.command(), isRefused, view);
-        } else if (command instanceof Command.ScaleGroup scaling) {
-            return inFlight.changes(scaling.job(), view);
-        } else if (command instanceof Command.RevertJob revert) {
-            return inFlight.changes(revert.job(), view);
-        } else if (command instanceof Command.LaunchPeriodic launch) {
-            return inFlight.changes(launch.parent(), view) || isChildChanging(launch.child(), isRefused, view);
-        }
-        return isRefused && JobsInFlight.jobsOf(command).stream().anyMatch(job -> inFlight.changes(job, view));
+        return switch (command) {
+            case Command.WithKeyValues combined -> readsChangingJob(combined.command(), isRefused, view);
+            case Command.ScaleGroup scaling -> inFlight.changes(scaling.job(), view);
+            case Command.RevertJob revert -> inFlight.changes(revert.job(), view);
+            case Command.LaunchPeriodic launch ->
+                inFlight.changes(launch.parent(), view) || isChildChanging(launch.child(), isRefused, view);
+            case null, default ->
+                isRefused && JobsInFlight.jobsOf(command).stream().anyMatch(job -> inFlight.changes(job, view));
+        };
     }
 
     /** A child that exists is not started again, so the policy passes its request unseen. */

@@ -144,7 +144,7 @@ final class JobSweep {
         hasLeased = false;
         List<Finding> repairs = new ArrayList<>();
         for (Finding finding : report.findings()) {
-            Suspect suspect = suspects.computeIfAbsent(finding.job(), unused -> new Suspect());
+            Suspect suspect = suspects.computeIfAbsent(finding.job(), _ -> new Suspect());
             suspect.isFoundInPass = true;
             if (isPlanning.test(finding.job())) {
                 suspect.dueMs = UNCONFIRMED;

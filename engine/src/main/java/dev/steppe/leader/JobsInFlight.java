@@ -121,24 +121,17 @@ final class JobsInFlight {
     }
 
     private static @Nullable JobKey jobOf(Command command) {
-        if (command instanceof Command.StopJob stop) {
-            return stop.job();
-        } else if (command instanceof Command.PurgeJob purge) {
-            return purge.job();
-        } else if (command instanceof Command.DeregisterJob stop) {
-            return stop.job();
-        } else if (command instanceof Command.StopGlobally stop) {
-            return stop.stop().job();
-        } else if (command instanceof Command.ScaleGroup scaling) {
-            return scaling.job();
-        } else if (command instanceof Command.RevertJob revert) {
-            return revert.job();
-        } else if (command instanceof Command.StageJob stage) {
-            return stage.spec().key();
-        } else if (command instanceof Command.MoveRollout move) {
-            return move.job();
-        }
-        return command instanceof Command.LaunchPeriodic launch ? launch.child() : null;
+        return switch (command) {
+            case Command.StopJob stop -> stop.job();
+            case Command.PurgeJob purge -> purge.job();
+            case Command.DeregisterJob stop -> stop.job();
+            case Command.StopGlobally stop -> stop.stop().job();
+            case Command.ScaleGroup scaling -> scaling.job();
+            case Command.RevertJob revert -> revert.job();
+            case Command.StageJob stage -> stage.spec().key();
+            case Command.MoveRollout move -> move.job();
+            case null, default -> command instanceof Command.LaunchPeriodic launch ? launch.child() : null;
+        };
     }
 
     private final class Entry implements Proposals.OutcomeHandler {

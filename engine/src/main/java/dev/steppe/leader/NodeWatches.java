@@ -340,7 +340,7 @@ final class NodeWatches {
             // The end of any holder may give a limit room.
             int count = row.held().limits().isEmpty() ? 1 : verdict.awaited().size();
             for (AllocationId id : verdict.awaited().subList(0, count)) {
-                awaiting.computeIfAbsent(id, unused -> new LinkedHashSet<>()).add(client);
+                awaiting.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(client);
             }
         }
         return verdict.mayRun();

@@ -467,16 +467,18 @@ final class PlannerAgent implements WakeableAgent {
             return; // Its lease is of an earlier term.
         }
         PlanAnswer reply = response.response();
-        if (reply instanceof PlanAnswer.Committed committed) {
-            work.isConcluded = response.plan().concludesAt() != 0;
-            work.step = work.run.answered(PlanOutcome.FULL, committed.index());
-        } else if (reply instanceof PlanAnswer.Partial partial) {
-            work.step = work.run.answered(PlanOutcome.PARTIAL, partial.index());
-        } else if (reply instanceof PlanAnswer.Refused refused) {
-            work.step = work.run.answered(PlanOutcome.REFUSED, refused.refreshIndex());
-        } else {
-            work.run.abandoned();
-            work.step = null; // Returns the lease, unless the term has ended.
+        switch (reply) {
+            case PlanAnswer.Committed committed -> {
+                work.isConcluded = response.plan().concludesAt() != 0;
+                work.step = work.run.answered(PlanOutcome.FULL, committed.index());
+            }
+            case PlanAnswer.Partial partial -> work.step = work.run.answered(PlanOutcome.PARTIAL, partial.index());
+            case PlanAnswer.Refused refused ->
+                work.step = work.run.answered(PlanOutcome.REFUSED, refused.refreshIndex());
+            case null, default -> {
+                work.run.abandoned();
+                work.step = null; // Returns the lease, unless the term has ended.
+            }
         }
         submitted.remove(work);
         (work.step instanceof Step.Await ? started : ended).addLast(work);

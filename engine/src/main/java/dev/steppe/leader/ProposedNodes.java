@@ -11,14 +11,14 @@ final class ProposedNodes {
     private final Map<String, List<Node>> byId = new HashMap<>(); // look-up only
 
     void begin(List<Node> nodes) {
-        nodes.forEach(node ->
-                byId.computeIfAbsent(node.id(), unused -> new ArrayList<>(1)).add(node));
+        nodes.forEach(
+                node -> byId.computeIfAbsent(node.id(), _ -> new ArrayList<>(1)).add(node));
     }
 
     /** Call it once a view shows the registration, or it is lost. */
     void end(List<Node> nodes) {
         for (Node node : nodes) {
-            byId.computeIfPresent(node.id(), (unused, open) -> open.remove(node) && open.isEmpty() ? null : open);
+            byId.computeIfPresent(node.id(), (_, open) -> open.remove(node) && open.isEmpty() ? null : open);
         }
     }
 

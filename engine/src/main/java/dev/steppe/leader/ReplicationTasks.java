@@ -152,7 +152,7 @@ final class ReplicationTasks {
         /** A read that is refused, or finds the mailbox full, needs no result: the other region pulls again. */
         @Override
         public void read(Runnable onReadable) {
-            var unused = raft.read(new ReadListener() {
+            var _ = raft.read(new ReadListener() {
                 @Override
                 public void onReadable(long appliedIndex) {
                     boolean unusedIsQueued = inbox.offer(new LeaderMessage.PullReadable(onReadable));

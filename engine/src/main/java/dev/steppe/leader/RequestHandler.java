@@ -445,7 +445,7 @@ final class RequestHandler {
                         sync.claimed(),
                         decided.fields().with(DecisionFields.HEIRS, heirs));
         propose(requestId, command, response -> {
-            openCallCounts.computeIfPresent(nodeId, (unused, count) -> count == 1 ? null : count - 1);
+            openCallCounts.computeIfPresent(nodeId, (_, count) -> count == 1 ? null : count - 1);
             onResponse.accept(response);
             if (!heirs.isEmpty()) {
                 dispatcher.onHandOver(heirs);

@@ -39,7 +39,7 @@ final class SettledJobs {
         if (isSettled(waiter, view)) {
             request.settled().accept(view);
         } else {
-            waiting.computeIfAbsent(job, unused -> new ArrayList<>()).add(waiter);
+            waiting.computeIfAbsent(job, _ -> new ArrayList<>()).add(waiter);
         }
     }
 
@@ -104,7 +104,7 @@ final class SettledJobs {
             if (isSettled(waiter, view)) {
                 waiter.request.settled().accept(view);
             } else {
-                waiting.computeIfAbsent(job, unused -> new ArrayList<>()).add(waiter);
+                waiting.computeIfAbsent(job, _ -> new ArrayList<>()).add(waiter);
             }
         }
     }

@@ -13,6 +13,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -77,6 +78,6 @@ final class VariableRequests {
         if (!keys.isEmpty()) {
             keys.addAll(found.keysOfRights(rights.in(view)));
         }
-        return keys;
+        return Collections.unmodifiableList(keys);
     }
 }

@@ -75,8 +75,8 @@ final class VariableWatches {
         for (VariablesMark mark : watch.known()) {
             newer.keys.addAll(keysOf.keys(watch.nodeId(), mark, view));
         }
-        newer.keys.forEach(key ->
-                byKey.computeIfAbsent(key, unused -> new LinkedHashSet<>()).add(newer));
+        newer.keys.forEach(
+                key -> byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(newer));
         waiting.put(watch.nodeId(), newer);
         byDeadline.addLast(newer);
     }
@@ -139,7 +139,7 @@ final class VariableWatches {
     private void respond(Waiting waiter, List<VariablesMark> news) {
         waiting.remove(waiter.watch.nodeId());
         for (String key : waiter.keys) {
-            byKey.computeIfPresent(key, (unused, others) -> others.remove(waiter) && others.isEmpty() ? null : others);
+            byKey.computeIfPresent(key, (_, others) -> others.remove(waiter) && others.isEmpty() ? null : others);
         }
         waiter.onResponse.accept(new ChangedVariables(waiter.watch.requestId(), news));
     }

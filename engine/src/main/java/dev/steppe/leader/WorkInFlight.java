@@ -73,28 +73,25 @@ final class WorkInFlight {
     }
 
     private static int priorityOf(Command command, StateView view) {
-        if (command instanceof Command.Submit submit) {
-            return submit.items().stream()
-                    .mapToInt(item -> item.job().priority())
-                    .reduce(NONE, Math::max);
-        } else if (command instanceof Command.Dispatch dispatch) {
-            return dispatch.items().stream()
-                    .mapToInt(item -> priorityOf(item, view))
-                    .reduce(NONE, Math::max);
-        } else if (command instanceof Command.SyncSession sync) {
-            return priorityOfRetries(List.of(sync.reported()), view);
-        } else if (command instanceof Command.Report report) {
-            return priorityOfRetries(report.nodes(), view);
-        } else if (command instanceof Command.CreateEvaluations evaluations) {
-            return evaluations.asked().stream()
-                    .mapToInt(asked -> priorityOf(asked.job(), view))
-                    .reduce(NONE, Math::max);
-        } else if (command instanceof Command.SettleDependencies settlement) {
-            return settlement.jobs().stream()
-                    .mapToInt(job -> priorityOf(job, view))
-                    .reduce(NONE, Math::max);
-        }
-        return ANY;
+        return switch (command) {
+            case Command.Submit submit ->
+                submit.items().stream().mapToInt(item -> item.job().priority()).reduce(NONE, Math::max);
+            case Command.Dispatch dispatch ->
+                dispatch.items().stream()
+                        .mapToInt(item -> priorityOf(item, view))
+                        .reduce(NONE, Math::max);
+            case Command.SyncSession sync -> priorityOfRetries(List.of(sync.reported()), view);
+            case Command.Report report -> priorityOfRetries(report.nodes(), view);
+            case Command.CreateEvaluations evaluations ->
+                evaluations.asked().stream()
+                        .mapToInt(asked -> priorityOf(asked.job(), view))
+                        .reduce(NONE, Math::max);
+            case Command.SettleDependencies settlement ->
+                settlement.jobs().stream()
+                        .mapToInt(job -> priorityOf(job, view))
+                        .reduce(NONE, Math::max);
+            case null, default -> ANY;
+        };
     }
 
     private static int priorityOf(ChildRequest child, StateView view) {

@@ -90,7 +90,7 @@ public final class EngineMetrics implements MeterBinder, AutoCloseable {
         BoundMeters binding = new BoundMeters(registry, server);
         bindings.add(binding);
         if (bindings.size() == 1) {
-            var unused = reader.scheduleWithFixedDelay(this::refreshOrWarn, periodMs, periodMs, TimeUnit.MILLISECONDS);
+            var _ = reader.scheduleWithFixedDelay(this::refreshOrWarn, periodMs, periodMs, TimeUnit.MILLISECONDS);
         }
         binding.update(reading);
     }

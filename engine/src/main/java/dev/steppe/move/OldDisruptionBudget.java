@@ -76,7 +76,7 @@ public final class OldDisruptionBudget {
     }
 
     private Tally tallyOf(String group) {
-        return tallies.computeIfAbsent(group, unused -> new Tally());
+        return tallies.computeIfAbsent(group, _ -> new Tally());
     }
 
     private boolean stays(AllocationCursor row) {

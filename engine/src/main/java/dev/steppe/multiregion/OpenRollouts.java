@@ -27,7 +27,7 @@ final class OpenRollouts {
 
     void add(RolloutEvaluator rollout) {
         byId.put(rollout.id(), rollout);
-        byJob.computeIfAbsent(rollout.job(), unused -> new TreeMap<>()).put(rollout.id(), rollout);
+        byJob.computeIfAbsent(rollout.job(), _ -> new TreeMap<>()).put(rollout.id(), rollout);
         rollout.reportPassesTo(changed::add);
     }
 

@@ -173,40 +173,37 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         if (!(step instanceof RolloutStep.Prepare)) {
             barrierSinceMs = Long.MAX_VALUE;
         }
-        if (step instanceof RolloutStep.Await && status.hasUnrecordedFailure()) {
-            move(rollout.region(), RolloutVerb.COMPLETE, StatusReason.PEER);
-        } else if (step instanceof RolloutStep.Await) {
-            awaitProgress(status, nowMs);
-        } else if (step instanceof RolloutStep.Done) {
-            isDone = true;
-        } else if (step instanceof RolloutStep.Cancel cancel) {
-            // The version may have started since the look. It must then keep its deployment, which UNSTAGE spares.
-            boolean isPending = status.self().is(DeploymentStatus.PENDING);
-            move(rollout.region(), isPending ? RolloutVerb.UNSTAGE : RolloutVerb.CANCEL, cancel.reason());
-        } else if (step instanceof RolloutStep.Keep) {
-            abandonMs = nowMs;
-        } else if (step instanceof RolloutStep.Abandon) {
-            abandon(nowMs);
-        } else if (step instanceof RolloutStep.FailSelf) {
-            move(rollout.region(), RolloutVerb.FAIL, StatusReason.PEER);
-        } else if (step instanceof RolloutStep.FailOthers failure) {
-            memory.setFailedOthers();
-            failure.regions().forEach(region -> move(region, RolloutVerb.FAIL, StatusReason.PEER));
-        } else if (step instanceof RolloutStep.Start start) {
-            refreshStall(status, nowMs);
-            toStart.clear();
-            toStart.addAll(start.regions());
-            startNext();
-        } else if (step instanceof RolloutStep.Withdraw withdraw) {
-            withdraw.regions().forEach(region -> move(region, RolloutVerb.UNSTAGE, StatusReason.ABORTED));
-        } else if (step instanceof RolloutStep.Drop drop) {
-            drop.regions().forEach(region -> move(region, RolloutVerb.DROP, StatusReason.NONE));
-        } else if (step instanceof RolloutStep.Prepare) {
-            prepare(status, nowMs);
-        } else if (step instanceof RolloutStep.Release release) {
-            release.regions().forEach(region -> move(region, RolloutVerb.UNBLOCK, StatusReason.NONE));
-        } else {
-            move(rollout.region(), RolloutVerb.COMMIT, StatusReason.NONE);
+        switch (step) {
+            case RolloutStep.Await _
+            when status.hasUnrecordedFailure() -> move(rollout.region(), RolloutVerb.COMPLETE, StatusReason.PEER);
+            case RolloutStep.Await _ -> awaitProgress(status, nowMs);
+            case RolloutStep.Done _ -> isDone = true;
+            case RolloutStep.Cancel cancel -> {
+                // The version may have started since the look. It must then keep its deployment, which UNSTAGE spares.
+                boolean isPending = status.self().is(DeploymentStatus.PENDING);
+                move(rollout.region(), isPending ? RolloutVerb.UNSTAGE : RolloutVerb.CANCEL, cancel.reason());
+            }
+            case RolloutStep.Keep _ -> abandonMs = nowMs;
+            case RolloutStep.Abandon _ -> abandon(nowMs);
+            case RolloutStep.FailSelf _ -> move(rollout.region(), RolloutVerb.FAIL, StatusReason.PEER);
+            case RolloutStep.FailOthers failure -> {
+                memory.setFailedOthers();
+                failure.regions().forEach(region -> move(region, RolloutVerb.FAIL, StatusReason.PEER));
+            }
+            case RolloutStep.Start start -> {
+                refreshStall(status, nowMs);
+                toStart.clear();
+                toStart.addAll(start.regions());
+                startNext();
+            }
+            case RolloutStep.Withdraw withdraw ->
+                withdraw.regions().forEach(region -> move(region, RolloutVerb.UNSTAGE, StatusReason.ABORTED));
+            case RolloutStep.Drop drop ->
+                drop.regions().forEach(region -> move(region, RolloutVerb.DROP, StatusReason.NONE));
+            case RolloutStep.Prepare _ -> prepare(status, nowMs);
+            case RolloutStep.Release release ->
+                release.regions().forEach(region -> move(region, RolloutVerb.UNBLOCK, StatusReason.NONE));
+            case null, default -> move(rollout.region(), RolloutVerb.COMMIT, StatusReason.NONE);
         }
     }
 

@@ -32,7 +32,7 @@ final class SeenRollouts {
 
     /** Adds what a look shows; regions that did not answer keep what was read before. */
     void add(JobKey key, Looked looked, long nowMs) {
-        Job job = jobs.computeIfAbsent(key, unused -> new Job());
+        Job job = jobs.computeIfAbsent(key, _ -> new Job());
         job.lookedMs = nowMs;
         for (Looked.Seen region : looked.seen()) {
             if (region.view() != null) {

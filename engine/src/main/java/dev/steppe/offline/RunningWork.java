@@ -69,8 +69,7 @@ public final class RunningWork {
         Map<JobKey, Work> jobs = new LinkedHashMap<>();
         for (Assignment each : assignments) {
             Work adopted = jobs.computeIfAbsent(
-                    each.job().key(),
-                    unused -> new Work(checked(each.job(), valid), new ArrayList<>(), new ArrayList<>()));
+                    each.job().key(), _ -> new Work(checked(each.job(), valid), new ArrayList<>(), new ArrayList<>()));
             if (!Objects.equals(adopted.job(), each.job())) {
                 throw RefusedArgument.of(
                         RefusalCode.NOT_ADOPTABLE,
@@ -120,9 +119,7 @@ public final class RunningWork {
             for (String id : Dependency.allOf(job)) {
                 JobKey awaited = new JobKey(job.key().namespace(), id);
                 if (listed.contains(awaited)) {
-                    dependents
-                            .computeIfAbsent(awaited, unused -> new ArrayList<>())
-                            .add(position);
+                    dependents.computeIfAbsent(awaited, _ -> new ArrayList<>()).add(position);
                     openCounts[position]++;
                 }
             }
@@ -155,7 +152,7 @@ public final class RunningWork {
         JobVersion job = view.job(work.job().key());
         return job != null
                 && job.spec().equals(work.job())
-                && done.computeIfAbsent(job.key(), unused -> succeededOf(job, view))
+                && done.computeIfAbsent(job.key(), _ -> succeededOf(job, view))
                         .contains(new Succeeded(work.group().name(), work.slot().ordinal(), work.nodeId()));
     }
 

@@ -258,7 +258,7 @@ public record JobGate(
             JobVersion other = state.job(new JobKey(namespace, id));
             return other == null || other.indexes().createIndex() > sinceIndex
                     ? Outcome.STOPPED
-                    : outcomes.computeIfAbsent(other.key(), unused -> ProgressReader.outcomeOf(state, other));
+                    : outcomes.computeIfAbsent(other.key(), _ -> ProgressReader.outcomeOf(state, other));
         };
         Predicate<String> isOpen = id -> !isDecisive(outcomeOf.apply(id));
         for (String id : successes) {

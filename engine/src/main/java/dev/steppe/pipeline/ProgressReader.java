@@ -129,7 +129,7 @@ public final class ProgressReader {
         isAnyShuttingDown |= row.isShuttingDown() && !row.isHung();
         String key = job.spec().type().isOnEveryNode() ? row.nodeId() + " " + row.group() : row.group();
         Names names = byGroup.computeIfAbsent(
-                key, unused -> new Names(job.spec().group(row.group()).orElse(null)));
+                key, _ -> new Names(job.spec().group(row.group()).orElse(null)));
         // In an unrecorded run, any name may stand in for a lower one.
         if (names.group == null || (run.isRecorded() && row.ordinal() >= names.group.count())) {
             return;
@@ -169,7 +169,7 @@ public final class ProgressReader {
         for (AllocationCursor row = state.cursorOfJob(job.key()); row.next(); ) {
             if (row.group().equals(group.name()) && run.includes(job, row)) {
                 String nodeId = job.spec().type().isOnEveryNode() ? row.nodeId() : "";
-                BitSet names = done.computeIfAbsent(nodeId, unused -> new BitSet());
+                BitSet names = done.computeIfAbsent(nodeId, _ -> new BitSet());
                 names.set(row.ordinal(), names.get(row.ordinal()) || row.hasSucceeded());
                 placedCount = Math.max(placedCount, row.ordinal() + 1);
             }

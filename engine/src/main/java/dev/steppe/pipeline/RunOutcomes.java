@@ -177,7 +177,7 @@ public final class RunOutcomes {
         ByteBuffer in = ByteBuffer.wrap(value.bytes());
         try {
             if (TaskEnd.isIn(value)) {
-                TaskEnd unused = TaskEnd.take(in);
+                var _ = TaskEnd.take(in);
             }
             int format = Byte.toUnsignedInt(in.get());
             int code = Byte.toUnsignedInt(in.get());

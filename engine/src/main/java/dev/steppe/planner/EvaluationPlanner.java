@@ -204,7 +204,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
         JobGate gate = submitted == null ? JobGate.of(view, evaluation.job()) : JobGate.after(view, submitted);
         if (gate.isClosed()) {
             boolean updatesInPlace = GatedJob.updatesInPlace(job, gate, view);
-            PlanAttempt rest = plan(job, GatedJob.withoutStarts(wanted, updatesInPlace), unused -> {}, null);
+            PlanAttempt rest = plan(job, GatedJob.withoutStarts(wanted, updatesInPlace), _ -> {}, null);
             return rest.isSure() && heldBack.isEmpty()
                     ? GatedJob.waiting(rest, wanted, gate.reasons(view, evaluation.job()), evaluation)
                     : rest;
@@ -213,7 +213,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
             chooseDomains(job, wanted);
             groupOrder = new GroupOrder(wanted.placements(), this, planner.packsGangs());
         }
-        return plan(job, wanted, unused -> {}, null);
+        return plan(job, wanted, _ -> {}, null);
     }
 
     private @Nullable TopologySearch topologyOf(JobVersion job) {
@@ -248,7 +248,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     /** Forgets the draft, and plans the gang again in the new order of its groups. */
     private PlanAttempt planAgain(@Nullable JobVersion job, ReconcileResult wanted) {
         restart(job);
-        return plan(job, wanted, unused -> {}, null);
+        return plan(job, wanted, _ -> {}, null);
     }
 
     private ProposedState restart(@Nullable JobVersion job) {

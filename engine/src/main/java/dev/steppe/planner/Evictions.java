@@ -96,7 +96,7 @@ final class Evictions {
         for (Allocation victim : choice.victims()) {
             JobKey job = victim.slot().job();
             Object key = PreemptionSearch.isEvictedWhole(job, view) ? job : victim.id();
-            byUnit.computeIfAbsent(key, unused -> new ArrayList<>()).add(victim);
+            byUnit.computeIfAbsent(key, _ -> new ArrayList<>()).add(victim);
         }
         for (List<Allocation> members : byUnit.values()) {
             Unit unit = new Unit(members, row);
@@ -198,7 +198,7 @@ final class Evictions {
         List<Withdrawn> withdrawn = new ArrayList<>();
         Map<String, List<Allocation>> byNode = new TreeMap<>();
         unit.members()
-                .forEach(member -> byNode.computeIfAbsent(member.nodeId(), unused -> new ArrayList<>())
+                .forEach(member -> byNode.computeIfAbsent(member.nodeId(), _ -> new ArrayList<>())
                         .add(member));
         byNode.forEach((nodeId, members) -> makeWay(view.node(nodeId), members, firstGroup, withdrawn));
         Charge charge = accounts.freedBy(unit.members());

@@ -34,7 +34,7 @@ public final class FeasibleNodeReader implements NodeReader {
         if (conditions.size() == CONDITIONS_MAX) {
             conditions.clear();
         }
-        return conditions.computeIfAbsent(condition, unused -> NodeCondition.of(condition, conditionParser)::holdsOn);
+        return conditions.computeIfAbsent(condition, _ -> NodeCondition.of(condition, conditionParser)::holdsOn);
     }
 
     @Override

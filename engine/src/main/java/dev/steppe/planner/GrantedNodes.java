@@ -51,7 +51,7 @@ final class GrantedNodes {
         if (claim != null && !claim.grants().isEmpty()) {
             nodeCount++;
             for (NodeClaim.Grant grant : claim.grants()) {
-                byJob.computeIfAbsent(grant.job(), unused -> new TreeSet<>()).add(ordinal);
+                byJob.computeIfAbsent(grant.job(), _ -> new TreeSet<>()).add(ordinal);
             }
         }
     }

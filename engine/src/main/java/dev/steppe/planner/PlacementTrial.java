@@ -199,7 +199,7 @@ public final class PlacementTrial {
                             work.version().key(),
                             work.version().version(),
                             work.group().name()),
-                    unused -> contextOf(work));
+                    _ -> contextOf(work));
             latest = context;
         }
         context.feasibility().use(proposal, work.ordinal());

@@ -490,7 +490,7 @@ final class PlanDraft {
     }
 
     private GroupTally tallyOf(String group) {
-        return tallies.computeIfAbsent(group, unused -> new GroupTally());
+        return tallies.computeIfAbsent(group, _ -> new GroupTally());
     }
 
     /**

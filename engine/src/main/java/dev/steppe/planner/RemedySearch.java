@@ -186,9 +186,7 @@ final class RemedySearch {
         for (NodeVerdict verdict : verdicts) {
             List<Constraint> unmet = verdict.kind() == NodeVerdict.Kind.FILTERED ? unmet(verdict) : List.of();
             if (!unmet.isEmpty()) {
-                nodesByConditions
-                        .computeIfAbsent(unmet, unused -> new ArrayList<>())
-                        .add(verdict.nodeId());
+                nodesByConditions.computeIfAbsent(unmet, _ -> new ArrayList<>()).add(verdict.nodeId());
             }
         }
         return nodesByConditions.entrySet().stream()

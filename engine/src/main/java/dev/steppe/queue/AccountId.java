@@ -13,6 +13,7 @@ import dev.steppe.planner.Shortfall;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -33,7 +34,7 @@ record AccountId(boolean isLimit, String name) {
         for (int i = 0; i < limits.size(); i++) {
             all.add(new AccountId(true, limits.nameAt(i)));
         }
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /** Whether allocations of the namespace can draw on it. */

@@ -154,7 +154,7 @@ final class AccountReport {
 
     private QuotaBudget budgetOf(AccountId account) {
         return budgets.computeIfAbsent(
-                account, unused -> new QuotaBudget(account.name(), account.limitIn(view), account.usageIn(view)));
+                account, _ -> new QuotaBudget(account.name(), account.limitIn(view), account.usageIn(view)));
     }
 
     private QuotaBudget budgetBehindClaims(AccountId account, QueueEntry entry) {

@@ -223,7 +223,7 @@ final class Calendar {
         if (priority == 0) {
             return free(ordinal);
         }
-        Rooms rooms = roomsByPriority.computeIfAbsent(priority, (int unused) -> new Rooms());
+        Rooms rooms = roomsByPriority.computeIfAbsent(priority, (int _) -> new Rooms());
         NodeAmounts room = rooms.on(ordinal);
         if (room == null) {
             room = free(ordinal, null, priority);

@@ -219,7 +219,7 @@ final class ClaimTable {
 
     /** Grants one more allocation of the demand. */
     void grant(int ordinal, Demand demand) {
-        List<Grant> onNode = grants.computeIfAbsent(ordinal, (int unused) -> new ArrayList<>(1));
+        List<Grant> onNode = grants.computeIfAbsent(ordinal, (int _) -> new ArrayList<>(1));
         if (onNode.isEmpty() || !onNode.get(onNode.size() - 1).demand.equals(demand)) {
             Grant grant = new Grant(ordinal, demand);
             onNode.add(grant);

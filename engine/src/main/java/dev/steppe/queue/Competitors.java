@@ -101,7 +101,7 @@ final class Competitors {
         // A candidate that waits for an account holds up its line, and a quota may limit only some named amounts.
         Set<String> amountNames = waiter.accounts.isEmpty() ? Set.of() : lane.amountNames();
         List<Object> lineKey = List.of(lane.partition(), waiter.accounts, amountNames);
-        Line line = lines.computeIfAbsent(lineKey, unused -> new Line(lineKey, waiter.accounts));
+        Line line = lines.computeIfAbsent(lineKey, _ -> new Line(lineKey, waiter.accounts));
         line.waiterCount++;
         return line;
     }

@@ -62,7 +62,7 @@ final class DemandKeys {
             }
             key.addAll(List.of(demand.lane, demand.shape, demand.count));
         }
-        Integer number = numbers.computeIfAbsent(key, unused -> numbers.size());
+        Integer number = numbers.computeIfAbsent(key, _ -> numbers.size());
         byTemplate.put(job, job.groups().get(0), number);
         return number;
     }

@@ -31,7 +31,7 @@ final class ForecastAccount {
             lasting = lasting.plus(part);
         } else {
             addEnd(freedAt, endMs, part);
-            addEnd(freedByNamespace.computeIfAbsent(job.namespace(), unused -> new TreeMap<>()), endMs, part);
+            addEnd(freedByNamespace.computeIfAbsent(job.namespace(), _ -> new TreeMap<>()), endMs, part);
         }
         if (endMs == Ending.SOME_TIME && untimed == null) {
             untimed = job;

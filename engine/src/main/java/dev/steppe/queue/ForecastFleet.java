@@ -154,7 +154,7 @@ final class ForecastFleet {
 
     /** Only accounts that are asked for before {@link #read} follow the allocations. */
     ForecastAccount account(AccountId id) {
-        return accounts.computeIfAbsent(id, unused -> new ForecastAccount(id, id.limitIn(view)));
+        return accounts.computeIfAbsent(id, _ -> new ForecastAccount(id, id.limitIn(view)));
     }
 
     /** Copies every live allocation. */

@@ -150,7 +150,7 @@ final class ForecastJob {
         }
 
         private BitSet feasibleFor(Job job, TaskGroup group) {
-            return feasible.computeIfAbsent(memo.requirements(job, group), unused -> {
+            return feasible.computeIfAbsent(memo.requirements(job, group), _ -> {
                 GroupFeasibility feasibility = memo.of(job, group, view);
                 BitSet nodes = new BitSet();
                 for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
@@ -223,7 +223,7 @@ final class ForecastJob {
             Node node = view.nodeAt(opening.ordinal()).node();
             String value = domain.valueOn(node);
             if (value != null) {
-                byValue.computeIfAbsent(value, unused -> new ArrayList<>()).add(opening);
+                byValue.computeIfAbsent(value, _ -> new ArrayList<>()).add(opening);
             }
         }
         return byValue.values();

@@ -141,7 +141,7 @@ final class ForecastReservation {
             Run run = part.runIn(opening);
             // The job's further allocations would take the slot over.
             run = chosenCount < part.leftCount ? run.endingAt(Math.max(run.endMs(), Ending.SOME_TIME)) : run;
-            slots.computeIfAbsent(opening.ordinal(), unused -> new ArrayList<>(1))
+            slots.computeIfAbsent(opening.ordinal(), _ -> new ArrayList<>(1))
                     .add(new Slot(run, opening.timeMs(), opening.followedCount() > 0));
             nodes.set(opening.ordinal());
             allocationCount += opening.count();
@@ -206,7 +206,7 @@ final class ForecastReservation {
             for (Slot slot : onNode) {
                 // A job that follows an unknown start waits for the same obstacle.
                 Run run = slot.startMs == Ending.SOME_TIME && obstacle != null ? slot.run.of(obstacle) : slot.run;
-                planned.computeIfAbsent(ordinal, unused -> new ArrayList<>(1))
+                planned.computeIfAbsent(ordinal, _ -> new ArrayList<>(1))
                         .add(haveEnds ? run : run.endingAt(Ending.NEVER));
             }
         });

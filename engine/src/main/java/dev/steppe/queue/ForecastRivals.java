@@ -75,7 +75,7 @@ final class ForecastRivals {
         String own = job.entry.key().namespace();
         List<String> largest = largestFirst.computeIfAbsent(
                 pool,
-                unused -> namespaces.stream()
+                _ -> namespaces.stream()
                         .sorted(Comparator.comparingLong(each -> -shareOf(pool, each, NodeAmounts.NONE)))
                         .toList());
         String rival = largest.get(largest.get(0).equals(own) ? 1 : 0);

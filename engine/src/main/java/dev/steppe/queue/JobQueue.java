@@ -161,7 +161,7 @@ public final class JobQueue {
             removeWaiter(blocked.job());
             return;
         }
-        Waiter waiter = waiters.computeIfAbsent(blocked.job(), unused -> new Waiter(blocked, current, nowMs));
+        Waiter waiter = waiters.computeIfAbsent(blocked.job(), _ -> new Waiter(blocked, current, nowMs));
         if (waiter.evalId != blocked.id()) {
             throw Invariant.broken("a job waits twice: evaluations", waiter.evalId, blocked.id());
         }

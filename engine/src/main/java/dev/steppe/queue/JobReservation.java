@@ -178,7 +178,7 @@ final class JobReservation {
         isAllAtOnce = !planned.isEmpty() && waiter.isAllAtOnce();
         byNode = new TreeMap<>();
         for (Slot slot : planned) {
-            byNode.computeIfAbsent(slot.ordinal(), unused -> new Part()).slots.add(slot);
+            byNode.computeIfAbsent(slot.ordinal(), _ -> new Part()).slots.add(slot);
         }
         noteYieldedNodes(former, horizon);
         readStarts(horizon);

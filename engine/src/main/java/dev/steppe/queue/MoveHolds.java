@@ -207,7 +207,7 @@ final class MoveHolds {
     }
 
     private NodeMoves count(String nodeId, Item item, int sign, NodeAmounts growth, boolean isPast) {
-        NodeMoves node = nodes.computeIfAbsent(nodeId, unused -> new NodeMoves());
+        NodeMoves node = nodes.computeIfAbsent(nodeId, _ -> new NodeMoves());
         if (isPast) {
             node.freedSum = node.freedSum.minus(growth);
         } else {

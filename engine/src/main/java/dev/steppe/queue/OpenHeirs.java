@@ -51,7 +51,7 @@ final class OpenHeirs {
     void remove(JobKey job) {
         Open open = byJob.isEmpty() ? null : byJob.remove(job);
         if (open != null) {
-            countsByPriority.computeIfPresent(open.priority(), (unused, count) -> count == 1 ? null : count - 1);
+            countsByPriority.computeIfPresent(open.priority(), (_, count) -> count == 1 ? null : count - 1);
         }
     }
 

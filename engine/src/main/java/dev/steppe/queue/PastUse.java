@@ -220,9 +220,7 @@ final class PastUse {
     }
 
     private Use useOf(String namespace, String pool) {
-        return byNamespace
-                .computeIfAbsent(namespace, unused -> new TreeMap<>())
-                .computeIfAbsent(pool, unused -> new Use());
+        return byNamespace.computeIfAbsent(namespace, _ -> new TreeMap<>()).computeIfAbsent(pool, _ -> new Use());
     }
 
     /** For a forecast, after {@link #read}: the namespace has {@code more} of the pool from {@code nowMs} on. */

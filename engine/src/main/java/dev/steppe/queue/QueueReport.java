@@ -192,7 +192,7 @@ public final class QueueReport {
         QueueTurns turns = new QueueTurns(settings, view, nowMs);
         turns.serve(entries, entry -> entry, entry -> {
             String pool = entry.pool();
-            List<Placed> inPool = byPool.computeIfAbsent(pool, unused -> new ArrayList<>());
+            List<Placed> inPool = byPool.computeIfAbsent(pool, _ -> new ArrayList<>());
             inPool.add(new Placed(entry, new Place(pool, inPool.size() + 1, counts.getOrDefault(pool, 0))));
             if (turns.hasShares()) {
                 entry.groups().forEach(waiting -> turns.assume(entry.key().namespace(), pool, amountsOf(waiting)));
@@ -364,7 +364,7 @@ public final class QueueReport {
                 continue;
             }
             for (NodeClaim.Reservation reservation : claim.reservations()) {
-                startsMs.computeIfAbsent(reservation.precedence().job(), unused -> new TreeMap<>())
+                startsMs.computeIfAbsent(reservation.precedence().job(), _ -> new TreeMap<>())
                         .put(
                                 view.nodeAt(ordinal).node().id(),
                                 reservation.span().startMs());

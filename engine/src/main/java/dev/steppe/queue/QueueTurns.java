@@ -90,7 +90,7 @@ final class QueueTurns {
     private Shares.Arena arenaOf(String pool) {
         return arenas.computeIfAbsent(
                 pool,
-                unused -> Objects.requireNonNull(shares)
+                _ -> Objects.requireNonNull(shares)
                         .arenaOf(() -> ordinal -> pool.equals(Job.ALL_POOL)
                                 || pool.equals(view.nodeAt(ordinal).node().nodePool())));
     }
@@ -113,7 +113,7 @@ final class QueueTurns {
             List<String> key = shares == null
                     ? List.of()
                     : List.of(entry.pool(), entry.key().namespace());
-            byTenant.computeIfAbsent(key, unused -> new ArrayDeque<>()).add(job);
+            byTenant.computeIfAbsent(key, _ -> new ArrayDeque<>()).add(job);
         }
         Function<ArrayDeque<T>, Line<T>> lineOf = waiting -> {
             QueueEntry first = entryOf.apply(waiting.getFirst());
@@ -139,6 +139,6 @@ final class QueueTurns {
     }
 
     private Tenant tenantOf(String pool, String namespace) {
-        return tenants.computeIfAbsent(List.of(pool, namespace), unused -> new Tenant());
+        return tenants.computeIfAbsent(List.of(pool, namespace), _ -> new Tenant());
     }
 }

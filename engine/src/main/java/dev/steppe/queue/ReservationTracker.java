@@ -401,9 +401,7 @@ final class ReservationTracker {
         group.setHolders(chosen);
         dropped.forEach(holders::release);
         for (Account account : choice.awaited()) {
-            behindAccounts
-                    .computeIfAbsent(account, unused -> new LinkedHashSet<>())
-                    .add(group);
+            behindAccounts.computeIfAbsent(account, _ -> new LinkedHashSet<>()).add(group);
         }
         if (next != null) {
             unsettle(next);

@@ -60,7 +60,7 @@ final class Rivals {
     /** Returns whether the namespace has no waiter left. */
     boolean remove(String namespace) {
         boolean isGone = hasShares()
-                && waiterCounts.computeIfPresent(namespace, (unused, count) -> count == 1 ? null : count - 1) == null;
+                && waiterCounts.computeIfPresent(namespace, (_, count) -> count == 1 ? null : count - 1) == null;
         if (isGone) {
             forgetExtremes();
         }
@@ -113,7 +113,7 @@ final class Rivals {
 
     /** The holder yields to the namespace until {@link #clearChanges}, even if its own share is the smaller one. */
     void concede(Candidate holder, String namespace) {
-        concessions.computeIfAbsent(holder, unused -> new TreeSet<>()).add(namespace);
+        concessions.computeIfAbsent(holder, _ -> new TreeSet<>()).add(namespace);
     }
 
     /** Only with weights. */

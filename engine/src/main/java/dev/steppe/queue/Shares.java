@@ -303,15 +303,15 @@ final class Shares {
     }
 
     private Arena cached(Object key, Supplier<IntPredicate> rule) {
-        return arenas.computeIfAbsent(key, unused -> new Choice(rule, arenaOf(rule))).arena;
+        return arenas.computeIfAbsent(key, _ -> new Choice(rule, arenaOf(rule))).arena;
     }
 
     private Int2ObjectHashMap<Use> nodesOf(String namespace) {
-        return byNode.computeIfAbsent(namespace, unused -> new Int2ObjectHashMap<>());
+        return byNode.computeIfAbsent(namespace, _ -> new Int2ObjectHashMap<>());
     }
 
     private void add(String namespace, int ordinal, NodeAmounts live, NodeAmounts granted) {
-        nodesOf(namespace).computeIfAbsent(ordinal, (int unused) -> new Use()).add(live, granted);
+        nodesOf(namespace).computeIfAbsent(ordinal, (int _) -> new Use()).add(live, granted);
         for (Arena arena : distinct) {
             Tenant tenant = arena.contains(ordinal) ? arena.tenants.get(namespace) : null;
             if (tenant != null) {

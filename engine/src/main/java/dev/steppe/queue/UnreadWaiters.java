@@ -73,7 +73,7 @@ public final class UnreadWaiters {
         List<Evaluation> urgent = new ArrayList<>();
         Map<RowKey, List<Evaluation>> similar = new LinkedHashMap<>();
         view.forEachOpenEvaluation(row -> (waitsOnlyForCapacity(row)
-                        ? similar.computeIfAbsent(keyOf(row), unused -> new ArrayList<>())
+                        ? similar.computeIfAbsent(keyOf(row), _ -> new ArrayList<>())
                         : urgent)
                 .add(row));
         DemandKeys keys = null;
@@ -118,9 +118,7 @@ public final class UnreadWaiters {
             if (number == null) {
                 urgent.add(row);
             } else {
-                byDemands
-                        .computeIfAbsent(number, unused -> new ArrayList<>())
-                        .add(new Member(row, position.firstEvalId()));
+                byDemands.computeIfAbsent(number, _ -> new ArrayList<>()).add(new Member(row, position.firstEvalId()));
             }
         }
         byDemands.values().forEach(members -> add(members, urgent));

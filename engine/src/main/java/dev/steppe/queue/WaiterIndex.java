@@ -91,8 +91,8 @@ final class WaiterIndex {
 
     /** Adds the demand; returns whether it is the first of its shape. */
     boolean add(Demand demand) {
-        Lane lane = lanes.computeIfAbsent(demand.lane, unused -> laneOf(demand));
-        Shape shape = lane.shapes.computeIfAbsent(demand.shape, unused -> new Shape());
+        Lane lane = lanes.computeIfAbsent(demand.lane, _ -> laneOf(demand));
+        Shape shape = lane.shapes.computeIfAbsent(demand.shape, _ -> new Shape());
         shape.demands.add(demand);
         boolean isFirst = shape.demands.lower(demand) == null;
         if (isFirst) {
@@ -106,7 +106,7 @@ final class WaiterIndex {
         Lane lane = new Lane(first);
         lane.forests.add(all);
         for (Account account : first.lane.accounts()) {
-            lane.forests.add(byAccount.computeIfAbsent(account, unused -> new Forest()));
+            lane.forests.add(byAccount.computeIfAbsent(account, _ -> new Forest()));
         }
         lane.forests.forEach(forest -> forest.lanes.add(lane));
         return lane;
@@ -281,7 +281,7 @@ final class WaiterIndex {
         if (lane.entries.isEmpty() || !lane.entries.get(0).least().equals(least)) {
             takeOut(lane);
             for (Forest forest : lane.forests) {
-                SizeTree<Lane> tree = forest.trees.computeIfAbsent(priority, unused -> new SizeTree<>());
+                SizeTree<Lane> tree = forest.trees.computeIfAbsent(priority, _ -> new SizeTree<>());
                 lane.entries.add(tree.add(lane, least, root.first()));
             }
             setParkedBy(lane, lane.parkedBy);

@@ -87,7 +87,7 @@ final class CandidateCache {
         isEmptiestFirst = candidates().isEmptiestFirst();
         if (cells.length < newGridCount) {
             cells = new CellCandidates[newGridCount];
-            Arrays.setAll(cells, unused -> new CellCandidates(this));
+            Arrays.setAll(cells, _ -> new CellCandidates(this));
         } else if (!isRequested || gridCount != newGridCount) {
             for (int i = 0; i < newGridCount; i++) {
                 cells[i].forget();

@@ -2,6 +2,7 @@ package dev.steppe.rank;
 
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -51,7 +52,7 @@ public record Shard(int position, int endPosition, int shardCount) {
             }
             shards.add(freeMhz == 0 ? new Shard(i, count) : new Shard(from, to, nodeCount));
         }
-        return shards;
+        return Collections.unmodifiableList(shards);
     }
 
     /** The free CPU of the node, or as much of its CPU as corresponds to its free memory if that is less. */

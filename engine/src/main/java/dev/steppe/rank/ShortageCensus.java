@@ -172,7 +172,7 @@ final class ShortageCensus {
     }
 
     private NodeClassCounts countsOf(String nodeClass) {
-        return classes.computeIfAbsent(nodeClass, unused -> new NodeClassCounts());
+        return classes.computeIfAbsent(nodeClass, _ -> new NodeClassCounts());
     }
 
     private @Nullable CodedReason lackedPart(int ordinal, GroupTerms terms, GroupTerms.Attempt attempt) {

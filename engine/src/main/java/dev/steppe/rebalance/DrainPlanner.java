@@ -189,7 +189,7 @@ final class DrainPlanner {
         /** Returns whether the allocation has a waiting move, or gets one. */
         private boolean securesPlace(Allocation row) {
             StoredMove move = StoredMove.of(view, row.id());
-            Attempts tried = attempts.computeIfAbsent(row.id(), unused -> new Attempts());
+            Attempts tried = attempts.computeIfAbsent(row.id(), _ -> new Attempts());
             boolean waits = move != null && move.phase() == Phase.WAITING;
             if (move != null && move.phase().isOver() && !isBlocked(move) && tried.endedPosition != move.position()) {
                 noteEnd(move, tried);
@@ -275,7 +275,7 @@ final class DrainPlanner {
             if (!explained.containsKey(group) && (long) explained.size() * view.nodeCount() >= EXPLAINED_NODES_MAX) {
                 return;
             }
-            CodedReason reason = explained.computeIfAbsent(group, unused -> whyNoPlace(row, work, own));
+            CodedReason reason = explained.computeIfAbsent(group, _ -> whyNoPlace(row, work, own));
             if (move == null || !isBlocked(move) || !move.hasReason(reason, view.level())) {
                 blocked.add(new ChangeMoves.Change(row.id(), reason));
             }

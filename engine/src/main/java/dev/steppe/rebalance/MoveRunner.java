@@ -654,7 +654,7 @@ public final class MoveRunner {
             moves.change(item, expected);
             proposedMs.remove(item);
             proposedMs.put(item, nowMs);
-            changes.computeIfAbsent(step, unused -> new ArrayList<>())
+            changes.computeIfAbsent(step, _ -> new ArrayList<>())
                     .add(
                             step.hasTargets()
                                     ? new ChangeMoves.Change(item.id, item.target.id)

@@ -180,7 +180,7 @@ final class UntrackedMoveRunner {
 
         private void propose(ChangeMoves.Step operation, ChangeMoves.Change change) {
             proposed.add(change.id());
-            changes.computeIfAbsent(operation, unused -> new ArrayList<>()).add(change);
+            changes.computeIfAbsent(operation, _ -> new ArrayList<>()).add(change);
         }
     }
 }

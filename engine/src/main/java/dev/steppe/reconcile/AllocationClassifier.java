@@ -75,7 +75,7 @@ final class AllocationClassifier {
     Optional<TaskGroup> groupOf(Allocation allocation) {
         return groups.computeIfAbsent(
                 allocation.origin(),
-                unused -> groupIn(input.versionOf(allocation.origin())).or(() -> groupIn(input.job())));
+                _ -> groupIn(input.versionOf(allocation.origin())).or(() -> groupIn(input.job())));
     }
 
     private Optional<TaskGroup> groupIn(@Nullable JobVersion version) {

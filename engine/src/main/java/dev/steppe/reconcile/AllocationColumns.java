@@ -52,7 +52,7 @@ public final class AllocationColumns {
             plain.set(position, cursor.hasPlainHistory());
             if (members == null || !cursor.group().equals(group)) {
                 group = cursor.group();
-                members = byGroup.computeIfAbsent(group, unused -> new BitSet());
+                members = byGroup.computeIfAbsent(group, _ -> new BitSet());
             }
             members.set(position);
         }

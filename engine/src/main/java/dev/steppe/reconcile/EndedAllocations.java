@@ -84,7 +84,7 @@ public final class EndedAllocations {
     }
 
     Group of(String group) {
-        return groups.computeIfAbsent(group, unused -> new Group());
+        return groups.computeIfAbsent(group, _ -> new Group());
     }
 
     /** Whether the group has no use for this name. In an unrecorded run, any name may stand in for a lower one. */

@@ -476,7 +476,7 @@ final class GroupReconciler extends GroupStep {
         BitSet lost = new BitSet(); // lost ones are replaced beside the canaries, and updated later
         members.lost.values().forEach(allocation -> lost.set(allocation.slot().ordinal()));
         int[] ordinals = new int[missingCount];
-        Arrays.setAll(ordinals, unused -> members.slots.nextForCanary(replaced, lost));
+        Arrays.setAll(ordinals, _ -> members.slots.nextForCanary(replaced, lost));
         return ordinals;
     }
 

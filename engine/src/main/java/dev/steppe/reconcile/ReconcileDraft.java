@@ -93,7 +93,7 @@ final class ReconcileDraft {
     void count(String group, Change change, int amount) {
         if (!group.equals(countedGroup)) {
             countedGroup = group;
-            counts = desiredUpdates.computeIfAbsent(group, unused -> new EnumMap<>(Change.class));
+            counts = desiredUpdates.computeIfAbsent(group, _ -> new EnumMap<>(Change.class));
         }
         counts.put(change, counts.getOrDefault(change, 0) + amount);
     }

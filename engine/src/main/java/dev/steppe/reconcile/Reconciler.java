@@ -139,7 +139,7 @@ public final class Reconciler {
         }
         boolean isComplete = true;
         for (TaskGroup group : job.spec().groups()) {
-            BitSet members = byGroup.computeIfAbsent(group.name(), unused -> new BitSet());
+            BitSet members = byGroup.computeIfAbsent(group.name(), _ -> new BitSet());
             if (group.count() > 0) {
                 TaskGroup wanted = job.spec().type().runsToCompletion() ? group.withUpdate(Update.NONE) : group;
                 isComplete &= new GroupReconciler(input, wanted, context, draft, members).add();

@@ -57,8 +57,7 @@ final class Replacements extends GroupStep {
         SortedMap<Integer, List<Integer>> byRank = new TreeMap<>();
         for (int position : allocations.byOrdinal(outdated)) {
             if (!isMoving(position)) {
-                byRank.computeIfAbsent(rankOf(position), unused -> new ArrayList<>())
-                        .add(position);
+                byRank.computeIfAbsent(rankOf(position), _ -> new ArrayList<>()).add(position);
             }
         }
         return byRank.values().stream().flatMap(List::stream).toList();

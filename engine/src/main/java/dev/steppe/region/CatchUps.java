@@ -348,6 +348,6 @@ final class CatchUps {
     }
 
     private Map<Long, InFlight> inFlightTo(String region) {
-        return inFlight.computeIfAbsent(region, unused -> new TreeMap<>());
+        return inFlight.computeIfAbsent(region, _ -> new TreeMap<>());
     }
 }

@@ -39,18 +39,19 @@ public final class DirectoryMessageCodec {
     /** Writes {@code message} at the start of {@code buffer}, which must expand; returns the number of bytes. */
     public static int encode(DirectoryMessage message, MutableDirectBuffer buffer) {
         WireWriter writer = new WireWriter(buffer).begin(buffer, 0).u8(VERSION).u8(KIND);
-        if (message instanceof Hello hello) {
-            writer.u8(HELLO).i64(hello.clusterId());
-        } else if (message instanceof Gossip gossip) {
-            writer.u8(GOSSIP).texts(texts(gossip.rows()));
-        } else if (message instanceof GossipRefused refused) {
-            writer.u8(GOSSIP_REFUSED).text(refused.refusal()).texts(texts(refused.rows()));
-        } else if (message instanceof JoinRequest request) {
-            writer.u8(JOIN_REQUEST).flag(request.isByOperator()).flag(request.isTrial());
-            writer.texts(texts(request.rows()));
-        } else {
-            JoinResponse response = (JoinResponse) message;
-            writer.u8(JOIN_RESPONSE).text(response.refusal()).texts(texts(response.rows()));
+        switch (message) {
+            case Hello hello -> writer.u8(HELLO).i64(hello.clusterId());
+            case Gossip gossip -> writer.u8(GOSSIP).texts(texts(gossip.rows()));
+            case GossipRefused refused ->
+                writer.u8(GOSSIP_REFUSED).text(refused.refusal()).texts(texts(refused.rows()));
+            case JoinRequest request -> {
+                writer.u8(JOIN_REQUEST).flag(request.isByOperator()).flag(request.isTrial());
+                writer.texts(texts(request.rows()));
+            }
+            case null, default -> {
+                JoinResponse response = (JoinResponse) message;
+                writer.u8(JOIN_RESPONSE).text(response.refusal()).texts(texts(response.rows()));
+            }
         }
         return writer.offset();
     }

@@ -169,21 +169,22 @@ final class GlobalStops {
         if (attempt == null) {
             return;
         }
-        if (response instanceof ViewResponse seen) {
-            onView(attempt, seen.view(), view, nowMs, output);
-        } else if (response instanceof Denied && request.request instanceof ViewRequest) {
-            // Only a region at our level denies, and it confirms a stop that leaves it nothing to do.
-            request(attempt, attempt.intent.command(), nowMs, output);
-        } else if (response instanceof Denied denied) {
-            retryWith(attempt, attempt.intent.withRefusal(denied.message(), true), nowMs, output);
-        } else if (response instanceof CommandResponse done && request.request instanceof CommandRequest sent) {
-            if (sent.command() instanceof StopGlobally && isFinal(done.outcome())) {
-                confirm(attempt, done.view(), view, nowMs, output);
-            } else {
-                retryAfter(attempt, done, nowMs, output);
+        switch (response) {
+            case ViewResponse seen -> onView(attempt, seen.view(), view, nowMs, output);
+            case Denied _
+            when request.request instanceof ViewRequest ->
+                // Only a region at our level denies, and it confirms a stop that leaves it nothing to do.
+                request(attempt, attempt.intent.command(), nowMs, output);
+            case Denied denied -> retryWith(attempt, attempt.intent.withRefusal(denied.message(), true), nowMs, output);
+            case CommandResponse done
+            when request.request instanceof CommandRequest sent -> {
+                if (sent.command() instanceof StopGlobally && isFinal(done.outcome())) {
+                    confirm(attempt, done.view(), view, nowMs, output);
+                } else {
+                    retryAfter(attempt, done, nowMs, output);
+                }
             }
-        } else {
-            schedule(attempt.key, nowMs);
+            case null, default -> schedule(attempt.key, nowMs);
         }
     }
 
@@ -320,6 +321,6 @@ final class GlobalStops {
     }
 
     private Map<Long, Attempt> attemptsAt(String region) {
-        return attempts.computeIfAbsent(region, unused -> new TreeMap<>());
+        return attempts.computeIfAbsent(region, _ -> new TreeMap<>());
     }
 }

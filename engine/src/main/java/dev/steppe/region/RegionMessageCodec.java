@@ -64,44 +64,53 @@ public final class RegionMessageCodec {
     /** The same with a command in the form that a server can read which has announced {@code peerLevel}. */
     public int encode(RegionMessage message, int peerLevel, MutableDirectBuffer buffer, int offset) {
         writer.forLevel(peerLevel).begin(buffer, offset).u8(VERSION);
-        if (message instanceof ViewRequest viewRequest) {
-            id(viewRequest.tokenHash().isEmpty() ? LOOK : LOOK_WITH_TOKEN, viewRequest.id());
-            key(viewRequest.job());
-            writer.text(viewRequest.rolloutId());
-            token(viewRequest.tokenHash());
-        } else if (message instanceof CommandRequest commandRequest) {
-            id(commandRequest.tokenHash().isEmpty() ? ASK : COMMAND_WITH_TOKEN, commandRequest.id());
-            int commandOffset = writer.offset() + Integer.BYTES;
-            writer.nested(commands.encode(commandRequest.command(), peerLevel, buffer, commandOffset));
-            token(commandRequest.tokenHash());
-        } else if (message instanceof RegionMessage.Denied denied) {
-            id(DENIED, denied.id());
-            writer.text(denied.reason());
-        } else if (message instanceof ViewResponse viewResponse) {
-            boolean hasLevel = hasLevel(viewResponse.id(), viewResponse.view());
-            id(hasLevel ? SEEN_WITH_LEVEL : SEEN, viewResponse.id());
-            view(viewResponse.view(), hasLevel);
-        } else if (message instanceof CommandResponse response) {
-            boolean hasLevel = hasLevel(response.id(), response.view());
-            id(hasLevel ? ANSWERED_WITH_LEVEL : ANSWERED, response.id());
-            writer.word(response.outcome()).text(response.detail()).flag(response.view() != null);
-            if (response.view() != null) {
-                view(response.view(), hasLevel);
+        switch (message) {
+            case ViewRequest viewRequest -> {
+                id(viewRequest.tokenHash().isEmpty() ? LOOK : LOOK_WITH_TOKEN, viewRequest.id());
+                key(viewRequest.job());
+                writer.text(viewRequest.rolloutId());
+                token(viewRequest.tokenHash());
             }
-        } else if (message instanceof NotLeader notLeader) {
-            id(NOT_LEADER, notLeader.id());
-            writer.i32(notLeader.leaderId());
-        } else if (message instanceof RegionMessage.Pull pull) {
-            id(pull.progress() == null ? PULL : PULL_WITH_PROGRESS, pull.id());
-            PullCodec.write(pull, writer);
-        } else if (message instanceof RegionMessage.Pulled pulled) {
-            id(PULLED, pulled.id());
-            PullCodec.write(pulled, writer);
-        } else if (message instanceof Hint hint) {
-            writer.u8(HINT);
-            key(hint.job());
-        } else {
-            throw Invariant.broken("a message that has no codec", message.toString());
+            case CommandRequest commandRequest -> {
+                id(commandRequest.tokenHash().isEmpty() ? ASK : COMMAND_WITH_TOKEN, commandRequest.id());
+                int commandOffset = writer.offset() + Integer.BYTES;
+                writer.nested(commands.encode(commandRequest.command(), peerLevel, buffer, commandOffset));
+                token(commandRequest.tokenHash());
+            }
+            case RegionMessage.Denied denied -> {
+                id(DENIED, denied.id());
+                writer.text(denied.reason());
+            }
+            case ViewResponse viewResponse -> {
+                boolean hasLevel = hasLevel(viewResponse.id(), viewResponse.view());
+                id(hasLevel ? SEEN_WITH_LEVEL : SEEN, viewResponse.id());
+                view(viewResponse.view(), hasLevel);
+            }
+            case CommandResponse response -> {
+                boolean hasLevel = hasLevel(response.id(), response.view());
+                id(hasLevel ? ANSWERED_WITH_LEVEL : ANSWERED, response.id());
+                writer.word(response.outcome()).text(response.detail()).flag(response.view() != null);
+                if (response.view() != null) {
+                    view(response.view(), hasLevel);
+                }
+            }
+            case NotLeader notLeader -> {
+                id(NOT_LEADER, notLeader.id());
+                writer.i32(notLeader.leaderId());
+            }
+            case RegionMessage.Pull pull -> {
+                id(pull.progress() == null ? PULL : PULL_WITH_PROGRESS, pull.id());
+                PullCodec.write(pull, writer);
+            }
+            case RegionMessage.Pulled pulled -> {
+                id(PULLED, pulled.id());
+                PullCodec.write(pulled, writer);
+            }
+            case Hint hint -> {
+                writer.u8(HINT);
+                key(hint.job());
+            }
+            case null, default -> throw Invariant.broken("a message that has no codec", message.toString());
         }
         return writer.offset() - offset;
     }

@@ -130,7 +130,7 @@ final class CallConnection extends ChannelInboundHandlerAdapter {
         }
         if (!backend.admits(parsed.secret())) {
             enter(Phase.CLOSE);
-            var unused = backend.confirmDenial(parsed.secret())
+            var _ = backend.confirmDenial(parsed.secret())
                     .handle((message, fault) -> fault == null ? Reply.busy(message) : Reply.ofFault(fault))
                     .thenAcceptAsync(this::refuse, channel.eventLoop());
         } else if (budget.tryTake(parsed.bodyBytes())) {
@@ -139,7 +139,7 @@ final class CallConnection extends ChannelInboundHandlerAdapter {
             body = new byte[parsed.bodyBytes()];
             enter(Phase.BODY);
             if (parsed.awaitsContinue()) {
-                var unused = channel.writeAndFlush(ascii("HTTP/1.1 100 Continue\r\n\r\n"));
+                var _ = channel.writeAndFlush(ascii("HTTP/1.1 100 Continue\r\n\r\n"));
             }
             readBody(input);
         } else {
@@ -154,7 +154,7 @@ final class CallConnection extends ChannelInboundHandlerAdapter {
         if (receivedBytes == body.length) {
             RequestHead call = Objects.requireNonNull(head);
             enter(Phase.ENGINE);
-            var unused = WorkerProtocol.serve(takeBody(), request -> backend.exchange(call.secret(), request))
+            var _ = WorkerProtocol.serve(takeBody(), request -> backend.exchange(call.secret(), request))
                     .thenAcceptAsync(reply -> respond(call, reply), channel.eventLoop());
         }
     }
@@ -179,7 +179,7 @@ final class CallConnection extends ChannelInboundHandlerAdapter {
         }
         boolean keepsAlive = call.keepsAlive() && !isOutdated.getAsBoolean();
         enter(Phase.WRITE);
-        var unused = write(reply.httpStatus(), json, keepsAlive).addListener(written -> {
+        var _ = write(reply.httpStatus(), json, keepsAlive).addListener(written -> {
             budget.release(json.length);
             if (written.isSuccess() && keepsAlive) {
                 enter(Phase.IDLE);
@@ -191,7 +191,7 @@ final class CallConnection extends ChannelInboundHandlerAdapter {
 
     private void refuse(Reply reply) {
         enter(Phase.CLOSE);
-        var unused = write(reply.httpStatus(), reply.body(), false);
+        var _ = write(reply.httpStatus(), reply.body(), false);
     }
 
     private ChannelFuture write(int httpStatus, byte[] json, boolean keepsAlive) {
@@ -216,6 +216,6 @@ final class CallConnection extends ChannelInboundHandlerAdapter {
 
     private void close() {
         phase = Phase.CLOSE;
-        var unused = channel.close();
+        var _ = channel.close();
     }
 }

@@ -77,27 +77,28 @@ final class JsonOutput {
     }
 
     private static void write(JsonGenerator generator, Object value) throws IOException {
-        if (value instanceof JsonOutput object) {
-            write(generator, object.fields);
-        } else if (value instanceof Map<?, ?> entries) {
-            generator.writeStartObject();
-            for (Map.Entry<?, ?> entry : entries.entrySet()) {
-                generator.writeFieldName(entry.getKey().toString());
-                write(generator, entry.getValue());
+        switch (value) {
+            case JsonOutput object -> write(generator, object.fields);
+            case Map<?, ?> entries -> {
+                generator.writeStartObject();
+                for (Map.Entry<?, ?> entry : entries.entrySet()) {
+                    generator.writeFieldName(entry.getKey().toString());
+                    write(generator, entry.getValue());
+                }
+                generator.writeEndObject();
             }
-            generator.writeEndObject();
-        } else if (value instanceof List<?> items) {
-            generator.writeStartArray();
-            for (Object item : items) {
-                write(generator, item);
+            case List<?> items -> {
+                generator.writeStartArray();
+                for (Object item : items) {
+                    write(generator, item);
+                }
+                generator.writeEndArray();
             }
-            generator.writeEndArray();
-        } else if (value instanceof Number number) { // Only a time can be greater, and it then means "never".
-            generator.writeNumber(Math.min(number.longValue(), WorkerResponse.UNLIMITED));
-        } else if (value instanceof Boolean flag) {
-            generator.writeBoolean(flag);
-        } else {
-            generator.writeString((String) value);
+            case Number number ->
+                // Only a time can be greater, and it then means "never".
+                generator.writeNumber(Math.min(number.longValue(), WorkerResponse.UNLIMITED));
+            case Boolean flag -> generator.writeBoolean(flag);
+            case null, default -> generator.writeString((String) value);
         }
     }
 }

@@ -30,7 +30,7 @@ final class ListenerBudget {
         if (strangers.size() > STRANGERS_MAX || connectionCount > CONNECTIONS_MAX) {
             Channel oldest = strangers.iterator().next();
             strangers.remove(oldest);
-            var unused = oldest.close();
+            var _ = oldest.close();
         }
     }
 

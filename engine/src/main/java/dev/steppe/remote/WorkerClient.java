@@ -86,7 +86,7 @@ public final class WorkerClient implements Worker.Transport {
      * @throws OperatingFault if the file has no authority
      */
     public static WorkerClient connect(List<String> addresses, Path authorities, String token) throws OperatingFault {
-        CertificateCheck unused = CertificateCheck.trusting(Required.value("authorities", authorities));
+        var _ = CertificateCheck.trusting(Required.value("authorities", authorities));
         SSLContext tls = ServerTrust.context(() -> CertificateCheck.trusting(authorities));
         return new WorkerClient(addresses, tls, token, WorkerClient::nowMs);
     }

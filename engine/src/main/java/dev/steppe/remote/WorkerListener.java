@@ -100,7 +100,7 @@ public final class WorkerListener implements WorkerServer {
 
     @Override
     public void close() {
-        boolean unused = loop.shutdownGracefully(0, CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)
+        var _ = loop.shutdownGracefully(0, CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
         handshakes.shutdownNow();
     }

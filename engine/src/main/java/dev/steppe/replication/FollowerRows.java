@@ -67,7 +67,7 @@ final class FollowerRows {
         List<Write> writes = new ArrayList<>();
         for (String region : FollowerProgress.TABLE.keys(view)) {
             FollowerProgress stored = FollowerProgress.of(view, region);
-            if (nowMs - heardMs.computeIfAbsent(region, unused -> nowMs) > SILENCE_MAX_MS
+            if (nowMs - heardMs.computeIfAbsent(region, _ -> nowMs) > SILENCE_MAX_MS
                     && stored.state() != State.UNREACHABLE) {
                 FollowerProgress silent = new FollowerProgress(State.UNREACHABLE, stored.index(), stored.withheld());
                 writes.add(FollowerProgress.TABLE.put(region, silent, Command.ANY_INDEX));

@@ -159,7 +159,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         ends = new JobEnds(server, requests, changes);
         waits = new WorkerWaits(server, changes);
         responders = new Responders(settings, callbacks);
-        long unused = requests.open(reason -> {
+        long _ = requests.open(reason -> {
             responders.close();
             waits.close();
         });
@@ -653,7 +653,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
             return then(
                     proposeChecked(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)),
                     () -> emptied(nodeId)
-                            .thenCompose(unused -> proposeChecked(purge))
+                            .thenCompose(_ -> proposeChecked(purge))
                             .exceptionally(fault -> notRemoved(nodeId, fault)));
         });
     }
@@ -671,7 +671,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
                         .map(row -> row.slot().job())
                         .distinct()
                         .toList()) {
-            all = all.thenCompose(unused -> leader.settled(job, view -> view));
+            all = all.thenCompose(_ -> leader.settled(job, view -> view));
         }
         return all;
     }

@@ -40,7 +40,7 @@ final class EmbeddedTasks implements TaskQueue {
     @Override
     public <O extends @Nullable Object> CompletableFuture<TaskId<O>> submit(TaskRequest<O> request) {
         return send(Required.value("request", request)).thenApply(answer -> {
-            EngineAnswer.Accepted unused = answer.orElseThrow();
+            var _ = answer.orElseThrow();
             return request.id();
         });
     }
@@ -233,7 +233,7 @@ final class EmbeddedTasks implements TaskQueue {
         if (answer instanceof EngineAnswer.Refused refused && refused.code() == RefusalCode.JOB_NOT_FOUND) {
             return false;
         }
-        EngineAnswer.Accepted unused = answer.orElseThrow();
+        var _ = answer.orElseThrow();
         return true;
     }
 }

@@ -47,14 +47,14 @@ final class JobEnds {
         this.server = server;
         this.requests = requests;
         this.changes = changes;
-        long unused = requests.open(this::cancelAll);
+        long _ = requests.open(this::cancelAll);
     }
 
     /** {@code current} has all that was committed before the call. */
     CompletableFuture<End> of(JobKey job, StateView current) {
         CompletableFuture<End> future = new CompletableFuture<>();
         synchronized (this) {
-            waiting.computeIfAbsent(job, unused -> new ArrayList<>(1)).add(new Waiting(current.index(), future));
+            waiting.computeIfAbsent(job, _ -> new ArrayList<>(1)).add(new Waiting(current.index(), future));
             isAnyWaiting = true;
             if (!isFollowing) {
                 isFollowing = true;
@@ -121,7 +121,7 @@ final class JobEnds {
         List<Waiting> over = Objects.requireNonNullElse(waiting.remove(key), List.of());
         for (int i = 0; i < over.size(); ) {
             if (over.get(i).sinceIndex() > index) {
-                waiting.computeIfAbsent(key, unused -> new ArrayList<>(1)).add(over.remove(i));
+                waiting.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(over.remove(i));
             } else {
                 i++;
             }

@@ -76,7 +76,7 @@ public final class JointSubmission<A> {
         Map<JobKey, List<Integer>> positions = new HashMap<>(); // look-up only
         for (int position = 0; position < steps.size(); position++) {
             positions
-                    .computeIfAbsent(steps.get(position).job(), unused -> new ArrayList<>())
+                    .computeIfAbsent(steps.get(position).job(), _ -> new ArrayList<>())
                     .add(position);
             dependents.add(new ArrayList<>());
         }
@@ -114,7 +114,7 @@ public final class JointSubmission<A> {
             for (CompletableFuture<A> response : part) {
                 if (!response.isDone() || response.isCompletedExceptionally()) {
                     // Derived from a future of the engine, so that a callback cannot wait for it either.
-                    return response.thenCompose(unused -> all).thenCompose(unused -> submitRest());
+                    return response.thenCompose(_ -> all).thenCompose(_ -> submitRest());
                 }
             }
         }

@@ -91,7 +91,7 @@ final class LeaderClient {
     /** The same for a request that the server has already taken. */
     CompletableFuture<EngineAnswer> await(CompletableFuture<Answer> response) {
         CompletableFuture<EngineAnswer> future = newFuture();
-        CompletableFuture<Void> unused = response.thenAccept(completing(future));
+        var _ = response.thenAccept(completing(future));
         return future;
     }
 
@@ -119,7 +119,7 @@ final class LeaderClient {
     }
 
     private <T> void complete(CompletableFuture<T> future, Supplier<T> result) {
-        CompletableFuture<T> unused = future.completeAsync(result, completions);
+        var _ = future.completeAsync(result, completions);
     }
 
     private void cancel(CompletableFuture<?> future, String reason) {

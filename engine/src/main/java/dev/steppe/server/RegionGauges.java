@@ -142,14 +142,14 @@ public final class RegionGauges {
         Map<String, Map<String, Double>> byPool = new TreeMap<>();
         byPool.put(Job.DEFAULT_POOL, new TreeMap<>());
         for (QueueStatus.WaitingJob job : queue.jobs()) {
-            Map<String, Double> sums = byPool.computeIfAbsent(job.place().nodePool(), unused -> new TreeMap<>());
+            Map<String, Double> sums = byPool.computeIfAbsent(job.place().nodePool(), _ -> new TreeMap<>());
             sums.merge("jobs", 1.0, Double::sum);
             sums.merge("reserved_nodes", (double) job.reserved().nodeIds().size(), Double::sum);
             long waitMs = job.sinceMs() == 0 ? 0 : Math.max(0, nowMs - job.sinceMs());
             sums.merge("longest_wait_seconds", waitMs / 1_000.0, Math::max);
         }
         for (QueueStatus.Demand demand : queue.demand()) {
-            Map<String, Double> sums = byPool.computeIfAbsent(demand.nodePool(), unused -> new TreeMap<>());
+            Map<String, Double> sums = byPool.computeIfAbsent(demand.nodePool(), _ -> new TreeMap<>());
             double count = (double) demand.allocationCount();
             sums.merge("allocations", count, Double::sum);
             sums.merge("cpu_mhz", count * demand.shape().resources().cpuMhz(), Double::sum);

@@ -13,7 +13,6 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.IdentityIssuer;
-import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.leader.node.PendingRegistrations;
@@ -175,7 +174,7 @@ public final class RegionServer implements AutoCloseable {
     /** Fails if a server with this rollout watcher would not open. */
     @Internal
     public static void checkWatcher(String name, SortedMap<String, String> settings) throws OperatingFault {
-        AgentWiring.Plugin unused = ServerWiring.plugin(name, settings);
+        var _ = ServerWiring.plugin(name, settings);
     }
 
     /** Sets who answers the requests of clients for services while this server leads; until then they are refused. */

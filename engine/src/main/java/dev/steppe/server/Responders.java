@@ -62,7 +62,7 @@ final class Responders implements Executor {
         pool.shutdown();
         boolean isInterrupted = Thread.interrupted();
         try {
-            boolean unused = pool.awaitTermination(END_WAIT_MS, TimeUnit.MILLISECONDS);
+            var _ = pool.awaitTermination(END_WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             isInterrupted = true;
         }

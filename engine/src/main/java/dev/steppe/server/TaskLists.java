@@ -38,7 +38,7 @@ final class TaskLists {
                 continue;
             }
             if (list.isEmpty() || !isOfSameKind(list.get(0), request)) { // Hashing a shape costs more than the rest.
-                list = part.computeIfAbsent(new Kind(request.shape(), request.startMs()), unused -> new ArrayList<>());
+                list = part.computeIfAbsent(new Kind(request.shape(), request.startMs()), _ -> new ArrayList<>());
             }
             list.add(request);
             inputBytes += request.input().lengthBytes();

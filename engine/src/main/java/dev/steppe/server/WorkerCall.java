@@ -145,7 +145,7 @@ public final class WorkerCall {
             return response;
         }
         CompletableFuture<SessionResponse> first = response.whenComplete((given, fault) -> hasView.complete(true));
-        CompletableFuture<Void> unused = host.within(hasView, waitMs() + stepMaxMs(heartbeats), false)
+        CompletableFuture<Void> _ = host.within(hasView, waitMs() + stepMaxMs(heartbeats), false)
                 .thenAccept(isInTime -> {
                     if (!isInTime && isAllowed.test(host.view()) && isOpenIn(host.view())) {
                         renewAtLeader(heartbeats.leaseMs(), first);
@@ -156,7 +156,7 @@ public final class WorkerCall {
 
     /** Completes {@code response} unless a step fails, or the call has got its view meanwhile. */
     private void renewAtLeader(long leaseMs, CompletableFuture<SessionResponse> response) {
-        CompletableFuture<Void> unused = host.readAtLeader(request.nodeId())
+        CompletableFuture<Void> _ = host.readAtLeader(request.nodeId())
                 .thenCompose(confirmed -> host.send(this::beat))
                 .thenCompose(answer -> answer instanceof EngineAnswer.Accepted
                         ? host.readAtLeader(request.nodeId())
@@ -269,7 +269,7 @@ public final class WorkerCall {
      */
     private CompletableFuture<SessionResponse> reportAhead(WorkerDifference difference) {
         CompletableFuture<StateView> second = secondView(host.sendInPlace(this::beat));
-        CompletableFuture<Void> unused = second.thenRun(() -> hasView.complete(true));
+        CompletableFuture<Void> _ = second.thenRun(() -> hasView.complete(true));
         return writeInTime(difference)
                 .thenCompose(answer -> (second.isDone()
                                 ? second

@@ -69,7 +69,7 @@ public final class DescribedState {
 
     /** Adds a job version; the one with the highest create index and version is current. */
     public void putJob(JobVersion row) {
-        versions.computeIfAbsent(row.key(), unused -> new ArrayList<>()).add(row);
+        versions.computeIfAbsent(row.key(), _ -> new ArrayList<>()).add(row);
     }
 
     /** Adds an allocation; if it is live and its node exists, it uses resources there. */

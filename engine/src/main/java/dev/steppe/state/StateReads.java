@@ -41,6 +41,7 @@ import dev.steppe.state.table.NodeColumns;
 import dev.steppe.state.table.NodeRows;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -747,7 +748,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         for (int i = 0; i < run.rowCount(); i++) {
             rows.add(rowAt.apply(run.at(i)));
         }
-        return rows;
+        return Collections.unmodifiableList(rows);
     }
 
     /** The named amounts that the node has for allocations. */

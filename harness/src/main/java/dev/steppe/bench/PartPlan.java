@@ -212,6 +212,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks,
         return ms.isNumber() ? DoubleNode.valueOf(ms.asDouble() * 1_000) : ms;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotations are not a dependency.
     private static String text(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }

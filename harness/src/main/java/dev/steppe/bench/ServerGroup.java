@@ -145,6 +145,7 @@ public final class ServerGroup implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotations are not a dependency.
     private static String text(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }

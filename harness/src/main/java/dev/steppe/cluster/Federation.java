@@ -181,7 +181,7 @@ public final class Federation implements AutoCloseable {
     }
 
     private List<Consumer<StateView>> followers(String region, int memberId) {
-        return followers.computeIfAbsent(region + "-" + memberId, unused -> new CopyOnWriteArrayList<>());
+        return followers.computeIfAbsent(region + "-" + memberId, _ -> new CopyOnWriteArrayList<>());
     }
 
     /** Passes the views of one server to {@code listener} from now on, one for each command. Any thread. */

@@ -19,7 +19,7 @@ public final class RegionClocks {
     }
 
     private AtomicLong ahead(String region, int memberId) {
-        return aheadMs.computeIfAbsent(region + "-" + memberId, unused -> new AtomicLong());
+        return aheadMs.computeIfAbsent(region + "-" + memberId, _ -> new AtomicLong());
     }
 
     /** The clock of one server. */

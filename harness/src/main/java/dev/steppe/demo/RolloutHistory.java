@@ -59,7 +59,7 @@ final class RolloutHistory {
             if (deployment.membership() != null) {
                 long version = deployment.version().jobVersion();
                 String status = (deployment.isHeld() ? DeploymentStatus.PAUSED : deployment.status()).text();
-                statuses.computeIfAbsent(version, unused -> new TreeMap<>()).put(region, status);
+                statuses.computeIfAbsent(version, _ -> new TreeMap<>()).put(region, status);
                 add(version);
             }
         }
@@ -73,7 +73,7 @@ final class RolloutHistory {
     }
 
     private void add(long version) {
-        List<List<String>> all = lines.computeIfAbsent(version, unused -> new ArrayList<>());
+        List<List<String>> all = lines.computeIfAbsent(version, _ -> new ArrayList<>());
         List<String> line = line(version);
         if (all.isEmpty() || !all.get(all.size() - 1).equals(line)) {
             all.add(line);

@@ -72,7 +72,7 @@ public record MachineFiles(Path root) {
             return List.of();
         }
         Collections.sort(names);
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     /** The number that begins {@code text}, at most {@code Long.MAX_VALUE}; -1 if there is none. */

@@ -42,7 +42,7 @@ final class ApiConnections {
 
     /** The same; {@code onResponse} is that of a {@link SubmissionChannel}. */
     void send(Request request, Consumer<String> onResponse) {
-        CompletableFuture<Void> unused = send(request)
+        CompletableFuture<Void> _ = send(request)
                 .thenAccept(fault -> onResponse.accept(fault == null ? "" : String.valueOf(fault.getMessage())));
     }
 

@@ -67,7 +67,7 @@ record FinalState(long placedCount, List<String> violations) {
                     continue; // A drain has started it beside its predecessor, which holds the name.
                 }
                 Allocation.Slot slot = allocation.slot();
-                BitSet taken = ordinals.computeIfAbsent(Group.of(allocation, view), unused -> new BitSet());
+                BitSet taken = ordinals.computeIfAbsent(Group.of(allocation, view), _ -> new BitSet());
                 if (taken.get(slot.ordinal())) {
                     violations.add(slot.name() + " runs twice");
                 }

@@ -144,7 +144,7 @@ final class LoadRegion implements AutoCloseable {
 
     /** Sends a command with the rights of an operator. For any thread. */
     void operate(Command command, Consumer<String> onResponse) {
-        CompletableFuture<Void> unused = servers()
+        CompletableFuture<Void> _ = servers()
                 .get(recorder.leaderId() - 1)
                 .request(requestId -> new GatewayMessage.Propose(requestId, command))
                 .thenAccept(response ->
@@ -242,8 +242,7 @@ final class LoadRegion implements AutoCloseable {
     void report(List<Allocation> rows, Allocation.ClientStatus status, Allocation.Health health) throws OperatingFault {
         Map<String, List<ReportItem>> byNode = new TreeMap<>();
         for (Allocation row : rows) {
-            byNode.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>())
-                    .add(new ReportItem(row.id(), status, health));
+            byNode.computeIfAbsent(row.nodeId(), _ -> new ArrayList<>()).add(new ReportItem(row.id(), status, health));
         }
         unansweredCount.addAndGet(byNode.size());
         Runnable sending = () -> byNode.forEach((nodeId, reports) -> send(new NodeReport(nodeId, reports)));

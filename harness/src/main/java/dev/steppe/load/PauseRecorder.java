@@ -15,7 +15,7 @@ final class PauseRecorder implements AutoCloseable {
     private final AtomicLong newMaxPauseMs = new AtomicLong();
     private final AtomicLong pauseCount = new AtomicLong();
     private final AtomicLong pausedMs = new AtomicLong();
-    private final NotificationListener listener = (notification, unused) -> {
+    private final NotificationListener listener = (notification, _) -> {
         if (notification.getUserData() instanceof CompositeData data
                 && notification.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
             GarbageCollectionNotificationInfo info = GarbageCollectionNotificationInfo.from(data);

@@ -93,7 +93,7 @@ final class RemoteOperator {
     }
 
     private ObjectNode namespace(String name, Map<String, ObjectNode> namespaces) {
-        return namespaces.computeIfAbsent(name, unused -> withMeta(mark.name(name)));
+        return namespaces.computeIfAbsent(name, _ -> withMeta(mark.name(name)));
     }
 
     /** Without nodes an algorithm has no effect, and Nomad would refuse it. */

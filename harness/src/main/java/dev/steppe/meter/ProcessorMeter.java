@@ -56,7 +56,7 @@ public final class ProcessorMeter {
         public Sample since(Sample start) {
             Map<Long, ThreadUsage> gained = new HashMap<>(threads);
             start.threads.forEach((id, before) -> gained.computeIfPresent(
-                    id, (unused, now) -> new ThreadUsage(now.name(), now.usage().since(before.usage()))));
+                    id, (_, now) -> new ThreadUsage(now.name(), now.usage().since(before.usage()))));
             return new Sample(processNs - start.processNs, gained);
         }
 

@@ -138,7 +138,7 @@ public final class PlaceScreen {
         for (NodeVerdict verdict : verdicts) {
             String reason = verdict.kind().name().toLowerCase(Locale.ROOT)
                     + (verdict.reasons().isEmpty() ? "" : ": " + String.join("; ", verdict.reasons()));
-            byReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(verdict.nodeId());
+            byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(verdict.nodeId());
         }
         List<List<String>> rows = new ArrayList<>();
         byReason.forEach((reason, nodes) -> rows.add(List.of(reason, Integer.toString(nodes.size()), some(nodes))));

@@ -16,6 +16,7 @@ import dev.steppe.planner.Explanation;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,7 @@ final class StateChanges {
         for (Plan.Eviction eviction : plan.evictions()) {
             AllocationId by = row(eviction.id()).history().preemptedBy();
             if (by != null) {
-                preempted.computeIfAbsent(by, unused -> new ArrayList<>()).add(eviction.id());
+                preempted.computeIfAbsent(by, _ -> new ArrayList<>()).add(eviction.id());
             }
         }
         List<Placement> placements = new ArrayList<>(plan.places().size());
@@ -85,7 +86,7 @@ final class StateChanges {
                         preempted.getOrDefault(row.id(), List.of())));
             }
         }
-        return placements;
+        return Collections.unmodifiableList(placements);
     }
 
     /** Allocations of system jobs are printed with the job's name, others with its id. */

@@ -85,7 +85,7 @@ public final class BatchWaits {
     public SortedMap<Long, LongSummaryStatistics> waitsBy(ToLongFunction<BatchJob> key) {
         SortedMap<Long, LongSummaryStatistics> groups = new TreeMap<>();
         for (int job = 0; job < jobs.size(); job++) {
-            groups.computeIfAbsent(key.applyAsLong(jobs.get(job)), unused -> new LongSummaryStatistics())
+            groups.computeIfAbsent(key.applyAsLong(jobs.get(job)), _ -> new LongSummaryStatistics())
                     .accept(waitsS[job]);
         }
         return groups;

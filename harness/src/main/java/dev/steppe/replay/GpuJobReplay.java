@@ -147,7 +147,7 @@ public final class GpuJobReplay implements ManualRegion.Listener {
 
     /** The name of a tenant need not be one that a namespace may have. */
     private String namespaceOf(GpuJob job) {
-        return namespaces.computeIfAbsent(job.tenant(), unused -> "tenant-" + namespaces.size());
+        return namespaces.computeIfAbsent(job.tenant(), _ -> "tenant-" + namespaces.size());
     }
 
     private void play(IntConsumer progress) throws OperatingFault {
@@ -237,7 +237,7 @@ public final class GpuJobReplay implements ManualRegion.Listener {
         } else if (run.rack != rack && GpuJobSpecs.needsOneRack(run.job, fleet)) {
             throw defect(run, "has got nodes in several racks");
         }
-        endsS.computeIfAbsent(run.startS + run.job.runS(), unused -> new ArrayList<>())
+        endsS.computeIfAbsent(run.startS + run.job.runS(), _ -> new ArrayList<>())
                 .add(allocation);
     }
 

@@ -39,7 +39,7 @@ public final class GpuJobWaits {
     public <K extends Comparable<K>> SortedMap<K, LongSummaryStatistics> waitsBy(Function<GpuJob, K> key) {
         SortedMap<K, LongSummaryStatistics> groups = new TreeMap<>();
         for (int job = 0; job < startsS.length; job++) {
-            groups.computeIfAbsent(key.apply(trace.jobs().get(job)), unused -> new LongSummaryStatistics())
+            groups.computeIfAbsent(key.apply(trace.jobs().get(job)), _ -> new LongSummaryStatistics())
                     .accept(waitS(job));
         }
         return groups;

@@ -196,9 +196,9 @@ public final class QueueReplay {
         Machine machine =
                 Objects.requireNonNull(waiting.remove(allocation.slot().job()));
         usedMhz += allocation.resources().cpuMhz();
-        waitsS.computeIfAbsent(machine.flavor().vcpuCount(), unused -> new ArrayList<>())
+        waitsS.computeIfAbsent(machine.flavor().vcpuCount(), _ -> new ArrayList<>())
                 .add(nowS - machine.arrivalS());
-        ending.computeIfAbsent(nowS + machine.lifetimeS(), unused -> new ArrayList<>())
+        ending.computeIfAbsent(nowS + machine.lifetimeS(), _ -> new ArrayList<>())
                 .add(allocation);
     }
 

@@ -17,7 +17,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -69,7 +68,7 @@ final class SwfReader {
     /** Admits Unix times, and the largest unsigned int, which some logs have for an estimate without a limit. */
     private static final long VALUE_MAX = 1L << 32;
 
-    private static final long TIME_MAX_S = TimeUnit.MILLISECONDS.toSeconds(JobRules.TIME_MAX_MS);
+    private static final long TIME_MAX_S = JobRules.TIME_MAX_MS / 1_000;
     private static final int JOBS_MAX = 20_000_000;
     private static final int EARLY_MAX = 32_768;
     /** The record of a job that is played, and its start. */

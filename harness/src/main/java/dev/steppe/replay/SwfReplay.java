@@ -194,8 +194,7 @@ public final class SwfReplay implements ManualRegion.Listener {
             throw defect(job, "has not started once, with all its nodes");
         }
         startedCount += memberCount == job.nodeCount() ? 1 : 0;
-        endsS.computeIfAbsent(clock.nowS() + job.runS(), unused -> new ArrayList<>())
-                .add(allocation);
+        endsS.computeIfAbsent(clock.nowS() + job.runS(), _ -> new ArrayList<>()).add(allocation);
     }
 
     @Override

@@ -168,7 +168,7 @@ public final class VmReplay {
         TreeMap<String, List<ReportItem>> byNode = new TreeMap<>();
         while (!leaving.isEmpty() && leaving.firstKey() <= nowS) {
             for (Allocation allocation : leaving.pollFirstEntry().getValue()) {
-                byNode.computeIfAbsent(allocation.nodeId(), unused -> new ArrayList<>())
+                byNode.computeIfAbsent(allocation.nodeId(), _ -> new ArrayList<>())
                         .add(new ReportItem(allocation.id(), ClientStatus.COMPLETE, Health.UNKNOWN));
                 curve.giveBack(allocation.resources().cpuMhz());
                 leftCount++;
@@ -185,7 +185,7 @@ public final class VmReplay {
             int lifetimeS =
                     order.lifetimeS(flavorOf(allocation), allocation.slot().ordinal());
             if (lifetimeS != ArrivalReader.STAYS) {
-                leaving.computeIfAbsent(nowS + lifetimeS, unused -> new ArrayList<>())
+                leaving.computeIfAbsent(nowS + lifetimeS, _ -> new ArrayList<>())
                         .add(allocation);
             }
             placedCount++;

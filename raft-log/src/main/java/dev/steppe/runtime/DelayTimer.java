@@ -159,7 +159,7 @@ final class DelayTimer {
                 return tasks.pollFirst();
             }
             try {
-                long unused = leaderWake.awaitNanos(wakeNs - nowNs);
+                var _ = leaderWake.awaitNanos(wakeNs - nowNs);
             } catch (InterruptedException leftByTask) {
                 LOG.log(Level.DEBUG, "the timer ignores an interrupt");
             }

@@ -17,7 +17,7 @@ public final class Delays {
     /** Runs each task after {@code delayMs}. */
     public static Executor after(long delayMs) {
         return task -> {
-            var unused = schedule(delayMs, task);
+            var _ = schedule(delayMs, task);
         };
     }
 

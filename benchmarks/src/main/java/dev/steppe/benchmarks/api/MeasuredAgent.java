@@ -38,16 +38,6 @@ final class MeasuredAgent implements AutoCloseable {
               bootstrap_expect = 1
             }
             """;
-    private static final String CLIENT = """
-            client {
-              enabled = true
-              servers = [%s]
-              %s
-            }
-            plugin "raw_exec" {
-              config { enabled = true }
-            }
-            """;
     /** Keeps Nomad from looking for clouds, and from copying all of /usr for each task of exec. */
     private static final String NOMAD_CLIENT = """
             network_interface = "lo"
@@ -118,7 +108,16 @@ final class MeasuredAgent implements AutoCloseable {
     }
 
     private static String client(Path program, String servers) {
-        return CLIENT.formatted(servers, program.endsWith("nomad") ? NOMAD_CLIENT : "");
+        return """
+                client {
+                  enabled = true
+                  servers = [%s]
+                  %s
+                }
+                plugin "raw_exec" {
+                  config { enabled = true }
+                }
+                """.formatted(servers, program.endsWith("nomad") ? NOMAD_CLIENT : "");
     }
 
     private static MeasuredAgent configured(Path program, String roles)

@@ -116,7 +116,7 @@ final class OpenPage implements AutoCloseable {
             long pauseMs = Math.max(PAUSE_MIN_MS, Math.max(bytes / BYTES_PER_PAUSE_MS, typicalMs * PAUSE_PER_DURATION));
             pauseMs = Math.min(pauseMs, PAUSE_MAX_MS);
             if (!closed.await(pauseMs, TimeUnit.MILLISECONDS)) {
-                boolean unused = isOutdated.tryAcquire(everyMs - pauseMs, TimeUnit.MILLISECONDS);
+                var _ = isOutdated.tryAcquire(everyMs - pauseMs, TimeUnit.MILLISECONDS);
             }
         }
     }

@@ -126,7 +126,7 @@ public final class ThreeServersMain extends BenchmarkProgram {
     }
 
     private void note(String unit, double value) {
-        figures.computeIfAbsent(unit, unused -> new ArrayList<>()).add(value);
+        figures.computeIfAbsent(unit, _ -> new ArrayList<>()).add(value);
     }
 
     private void play(Path program) throws Exception {

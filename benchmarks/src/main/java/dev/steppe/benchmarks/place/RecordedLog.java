@@ -115,7 +115,7 @@ final class RecordedLog {
         SortedMap<String, List<ReportItem>> byNode = new TreeMap<>();
         for (JobKey job : jobs()) {
             for (Allocation row : view.allocationsOfJob(job)) {
-                byNode.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>())
+                byNode.computeIfAbsent(row.nodeId(), _ -> new ArrayList<>())
                         .add(new ReportItem(row.id(), client, Allocation.Health.HEALTHY, tasks));
             }
         }

@@ -95,7 +95,7 @@ final class ReassignmentTerms {
     }
 
     /** A rule about the areas in which each service has processes. */
-    private abstract class Presence implements ArrangementRule {
+    abstract class Presence implements ArrangementRule {
         /** By service and area; empty for a service that the rule does not concern. */
         final int[][] counts = new int[instance.services().size()][0];
 
@@ -165,7 +165,7 @@ final class ReassignmentTerms {
         Dependencies() {
             super(Machine::neighbourhood);
             List<List<Integer>> lists = new ArrayList<>();
-            Arrays.stream(needed).forEach(unused -> lists.add(new ArrayList<>()));
+            Arrays.stream(needed).forEach(_ -> lists.add(new ArrayList<>()));
             for (int service = 0; service < needed.length; service++) {
                 for (int other : needed[service]) {
                     lists.get(other).add(service);

@@ -105,7 +105,7 @@ final class SteppeReassignment {
             for (int resource = 0; resource < process.needs().length; resource++) {
                 task = task.withAmount(amount(resource), process.needs()[resource]);
             }
-            services.computeIfAbsent(process.service(), unused -> new ArrayList<>())
+            services.computeIfAbsent(process.service(), _ -> new ArrayList<>())
                     .add(TaskGroup.of(Integer.toString(number), 1, task));
         }
         List<Assignment> running = new ArrayList<>();

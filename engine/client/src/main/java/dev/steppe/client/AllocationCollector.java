@@ -85,7 +85,7 @@ final class AllocationCollector {
     private void collectLater() {
         parts.loop().after(config.intervalMs(), () -> {
             if (!ended.isEmpty() || !strays.isEmpty()) {
-                CompletableFuture<Void> unused = compare();
+                var _ = compare();
             }
             reclaim(Reclaim.ROUTINE);
             relieve();
@@ -125,7 +125,7 @@ final class AllocationCollector {
 
     private void trim() {
         while (deletable.size() > config.endedMax()) {
-            CompletableFuture<Void> unused = delete(deletable.first().id());
+            var _ = delete(deletable.first().id());
         }
     }
 
@@ -160,7 +160,7 @@ final class AllocationCollector {
                 .forEach(deletable::remove);
         for (AllocationId id : disks.collectedIds()) {
             if (ended.containsKey(id) || strays.contains(id)) {
-                CompletableFuture<Void> unused = delete(id);
+                var _ = delete(id);
             }
         }
         trim();
@@ -201,7 +201,7 @@ final class AllocationCollector {
             return CompletableFuture.completedFuture(null);
         }
         RoomRequest request = new RoomRequest(bytes, new CompletableFuture<>());
-        CompletableFuture<Void> unused = refresh().thenRun(() -> {
+        CompletableFuture<Void> _ = refresh().thenRun(() -> {
             roomRequests.add(request);
             relieve();
         });
@@ -228,7 +228,7 @@ final class AllocationCollector {
             return;
         }
         isRelieving = true;
-        CompletableFuture<Void> unused = directories.whenIdle().thenRun(this::measure);
+        CompletableFuture<Void> _ = directories.whenIdle().thenRun(this::measure);
     }
 
     private void measure() {
@@ -246,7 +246,7 @@ final class AllocationCollector {
             }
             if (next != null && ended.containsKey(next) && deletable.contains(ended.get(next))) {
                 LOG.log(Level.INFO, "the disk is short of room: allocation {0} is deleted", parts.publicId(next));
-                CompletableFuture<Void> unused = delete(next);
+                var _ = delete(next);
             } else if (verdict.isPressed) {
                 reclaim(Reclaim.PRESSURE);
             }

@@ -72,7 +72,7 @@ final class AllocationDirectories {
             if (id.isPresent() && Files.isDirectory(directory)) {
                 ids.add(id.get());
                 for (Path staging : children(directory, TaskFiles.STAGING_PREFIX + "[0-9]*")) {
-                    CompletableFuture<Void> unused = delete(staging);
+                    var _ = delete(staging);
                 }
             }
         }

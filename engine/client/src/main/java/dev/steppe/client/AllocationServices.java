@@ -195,7 +195,7 @@ final class AllocationServices {
         int freeBytes = StoredRegistrations.MAX_BYTES;
         for (Entry entry : entries) {
             List<ServiceInstance> instances =
-                    byProvider.computeIfAbsent(entry.service().provider(), unused -> new ArrayList<>());
+                    byProvider.computeIfAbsent(entry.service().provider(), _ -> new ArrayList<>());
             boolean isActive = entry.isOfGroup() ? isGroupActive : isUp(tasks.scope(entry.task()));
             entry.resolved = isActive ? entry.resolved : null; // The next run may have other variables.
             ServiceInstance instance = isActive ? instance(entry, checks, ids) : null;

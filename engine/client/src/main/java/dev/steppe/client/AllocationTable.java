@@ -439,7 +439,7 @@ final class AllocationTable {
     /** No later client may know it, so its record goes first. */
     private void deleteForgotten(AllocationId id) {
         deleteRecord(id);
-        CompletableFuture<Void> unused = delete(id);
+        var _ = delete(id);
     }
 
     private void deleteRecord(AllocationId id) {
@@ -508,7 +508,7 @@ final class AllocationTable {
                 .tasks()
                 .forEach(task -> runner.task(task.name())
                         .flatMap(TaskRunner::running)
-                        .ifPresent(found -> running.computeIfAbsent(id, unused -> new TreeMap<>())
+                        .ifPresent(found -> running.computeIfAbsent(id, _ -> new TreeMap<>())
                                 .put(task.name(), found))));
         return running;
     }

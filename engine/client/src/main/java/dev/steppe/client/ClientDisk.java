@@ -40,7 +40,7 @@ public final class ClientDisk {
 
     /** The servers may have collected allocations; queries the servers, and deletes those allocations. */
     public void compare() {
-        CompletionStage<Void> unused = onLoop(allocations.collector()::compare);
+        CompletionStage<Void> _ = onLoop(allocations.collector()::compare);
     }
 
     /** Deletes every ended allocation that no replacement awaits; completes when the files are gone. */

@@ -483,7 +483,7 @@ public final class ClientRuntime implements AutoCloseable {
                     allocations.refuseIfUsed(volumes.nameOf(id));
                     return id;
                 })
-                .thenCompose(unused -> work(() -> {
+                .thenCompose(_ -> work(() -> {
                     volumes.remove(id);
                     return null;
                 }))

@@ -75,7 +75,7 @@ final class DiskPreparations {
         CompletableFuture<Void> room = collector.makeRoom(allocation.group().diskMb() * MIB);
         CompletableFuture<Void> done = handover == null ? room : room.thenCompose(made -> handover.start());
         if (!done.isDone()) {
-            CompletableFuture<Void> unused = done.thenRun(() -> parts.loop().execute(prepared));
+            CompletableFuture<Void> _ = done.thenRun(() -> parts.loop().execute(prepared));
         }
         return new Preparation(done, handover);
     }

@@ -11,6 +11,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRules;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +76,7 @@ public final class DriverPolicies {
                     return List.of();
                 }
             }
-            return policies;
+            return Collections.unmodifiableList(policies);
         }
     }
 

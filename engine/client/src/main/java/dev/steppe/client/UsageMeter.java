@@ -81,7 +81,7 @@ final class UsageMeter {
                     allocation.assigned(), allocation.report(), allocation.obstacle(), tasks));
         }
         return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
-                .thenApply(unused -> new ClientUsage(node, ofMachine.join().orElse(null), measured));
+                .thenApply(_ -> new ClientUsage(node, ofMachine.join().orElse(null), measured));
     }
 
     private static <T> CompletableFuture<Optional<Measurement<T>>> attempt(Sampler<T> sampler) {
@@ -99,6 +99,6 @@ final class UsageMeter {
     }
 
     private Sampler<TaskStats> samplerOf(RunningTask task) {
-        return samplers.computeIfAbsent(task, unused -> new Sampler<>(task::stats, threads));
+        return samplers.computeIfAbsent(task, _ -> new Sampler<>(task::stats, threads));
     }
 }

@@ -66,7 +66,7 @@ public record ClientTls(
 
     /** Fails if a file is unusable. */
     public void check() throws OperatingFault {
-        HttpClientOptions unused = secure(new HttpClientOptions());
+        var _ = secure(new HttpClientOptions());
     }
 
     private TrustManagerFactory trust() throws OperatingFault {

@@ -66,7 +66,7 @@ public final class Dialer<T> {
 
     static Dialer<HttpClientRequest> ofRequest(Vertx loops, HttpClient client, RequestOptions options) {
         return new Dialer<>(loops, address -> client.request(at(address, options)), request -> {
-            Future<Void> unused = request.exceptionHandler(reset -> {}).reset();
+            Future<Void> _ = request.exceptionHandler(reset -> {}).reset();
         });
     }
 

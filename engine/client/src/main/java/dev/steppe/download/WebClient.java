@@ -64,7 +64,7 @@ public final class WebClient implements AutoCloseable {
         }
         return clients.computeIfAbsent(
                 isTrusting,
-                unused -> HttpClients.create(
+                _ -> HttpClients.create(
                         new HttpClientOptions()
                                 .setTrustAll(isTrusting)
                                 .setVerifyHost(!isTrusting)

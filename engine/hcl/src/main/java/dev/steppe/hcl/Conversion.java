@@ -8,6 +8,7 @@ import dev.steppe.hcl.HclValue.Text;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -101,7 +102,7 @@ public final class Conversion {
             String text = text(item);
             texts.add(text == null ? item : new Text(text));
         }
-        return texts;
+        return Collections.unmodifiableList(texts);
     }
 
     /** {@code value} with the type that it has in common with {@code other}, as the result of a choice has. */

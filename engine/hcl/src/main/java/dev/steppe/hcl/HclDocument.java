@@ -61,8 +61,8 @@ public final class HclDocument {
     public List<HclProblem> problems() {
         List<HclProblem> all = new ArrayList<>(problems);
         root.addUnknown(all);
-        all.sort(Comparator.comparing((HclProblem problem) -> problem.place().line())
-                .thenComparing(problem -> problem.place().column()));
+        all.sort(Comparator.comparingInt((HclProblem problem) -> problem.place().line())
+                .thenComparingInt(problem -> problem.place().column()));
         return List.copyOf(all.subList(0, Math.min(all.size(), PROBLEMS_MAX)));
     }
 

@@ -25,30 +25,30 @@ final class JsonWriter {
     }
 
     private void write(HclValue value) {
-        if (value instanceof Text text) {
-            quote(text.value());
-        } else if (value instanceof Num number) {
-            json.append(Conversion.digits(number));
-        } else if (value instanceof Sequence list) {
-            String separator = "[";
-            for (HclValue item : list.items()) {
-                json.append(separator);
-                write(item);
-                separator = ",";
+        switch (value) {
+            case Text text -> quote(text.value());
+            case Num number -> json.append(Conversion.digits(number));
+            case Sequence list -> {
+                String separator = "[";
+                for (HclValue item : list.items()) {
+                    json.append(separator);
+                    write(item);
+                    separator = ",";
+                }
+                json.append(list.items().isEmpty() ? "[]" : "]");
             }
-            json.append(list.items().isEmpty() ? "[]" : "]");
-        } else if (value instanceof Mapping map) {
-            String separator = "{";
-            for (Map.Entry<String, HclValue> field : map.fields().entrySet()) {
-                json.append(separator);
-                quote(field.getKey());
-                json.append(':');
-                write(field.getValue());
-                separator = ",";
+            case Mapping map -> {
+                String separator = "{";
+                for (Map.Entry<String, HclValue> field : map.fields().entrySet()) {
+                    json.append(separator);
+                    quote(field.getKey());
+                    json.append(':');
+                    write(field.getValue());
+                    separator = ",";
+                }
+                json.append(map.fields().isEmpty() ? "{}" : "}");
             }
-            json.append(map.fields().isEmpty() ? "{}" : "}");
-        } else {
-            json.append(value.kind());
+            case null, default -> json.append(value.kind());
         }
     }
 

@@ -66,7 +66,7 @@ final class LoopRun {
                 String key = evaluator.key(
                         evaluator.evaluate(loop.resultKey(), inner),
                         loop.resultKey().place());
-                List<HclValue> group = groups.computeIfAbsent(key, unused -> new ArrayList<>());
+                List<HclValue> group = groups.computeIfAbsent(key, _ -> new ArrayList<>());
                 if (!group.isEmpty() && !loop.isGrouped()) {
                     throw new HclFault(
                             loop.resultKey().place(),

@@ -48,7 +48,7 @@ final class NumberFunctions {
         BigDecimal extreme = arguments.number(0);
         for (int i = 1; i < arguments.count(); i++) {
             BigDecimal next = arguments.number(i);
-            extreme = next.compareTo(extreme) * sign > 0 ? next : extreme;
+            extreme = sign > 0 ? extreme.max(next) : extreme.min(next);
         }
         return new Num(extreme);
     }

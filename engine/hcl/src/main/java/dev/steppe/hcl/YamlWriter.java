@@ -41,7 +41,7 @@ final class YamlWriter {
     private YamlWriter(MeteredText yaml, WorkBudget budget) {
         this.budget = budget;
         emitter = new Emitter(SETTINGS, new StreamDataWriter() {
-            /** Gets the escapes. Nomad leaves a no-break space as it is. */
+            /* Gets the escapes. Nomad leaves a no-break space as it is. */
             @Override
             public void write(String part) {
                 yaml.append(part.equals("\\_") ? "\u00a0" : withoutDelete(part));
@@ -74,25 +74,29 @@ final class YamlWriter {
 
     private void write(HclValue value) {
         budget.spend(WorkBudget.VALUE_STEPS);
-        if (value instanceof Sequence list) {
-            emitter.emit(new SequenceStartEvent(Optional.empty(), Optional.empty(), true, FlowStyle.BLOCK));
-            list.items().forEach(this::write);
-            emitter.emit(new SequenceEndEvent());
-        } else if (value instanceof Mapping map) {
-            emitter.emit(new MappingStartEvent(Optional.empty(), Optional.empty(), true, FlowStyle.BLOCK));
-            map.fields().forEach((name, field) -> {
-                if (name.isEmpty()) {
-                    scalar(EMPTY_KEY, ScalarStyle.PLAIN);
-                } else {
-                    write(name);
-                }
-                write(field);
-            });
-            emitter.emit(new MappingEndEvent());
-        } else if (value instanceof Text text) {
-            write(text.value());
-        } else {
-            scalar(value instanceof HclValue.Num number ? Conversion.digits(number) : value.kind(), ScalarStyle.PLAIN);
+        switch (value) {
+            case Sequence list -> {
+                emitter.emit(new SequenceStartEvent(Optional.empty(), Optional.empty(), true, FlowStyle.BLOCK));
+                list.items().forEach(this::write);
+                emitter.emit(new SequenceEndEvent());
+            }
+            case Mapping map -> {
+                emitter.emit(new MappingStartEvent(Optional.empty(), Optional.empty(), true, FlowStyle.BLOCK));
+                map.fields().forEach((name, field) -> {
+                    if (name.isEmpty()) {
+                        scalar(EMPTY_KEY, ScalarStyle.PLAIN);
+                    } else {
+                        write(name);
+                    }
+                    write(field);
+                });
+                emitter.emit(new MappingEndEvent());
+            }
+            case Text text -> write(text.value());
+            case null, default ->
+                scalar(
+                        value instanceof HclValue.Num number ? Conversion.digits(number) : value.kind(),
+                        ScalarStyle.PLAIN);
         }
     }
 

@@ -238,7 +238,7 @@ public final class AddressTemplate {
         return switch (key) {
             case "default" -> Comparator.comparing(address -> !address.hasDefaultRoute());
             case "type" -> Comparator.comparing(address -> !address.host().isIpv4());
-            case "size" -> Comparator.comparing(address -> address.host().bits() - address.prefixLength());
+            case "size" -> Comparator.comparingInt(address -> address.host().bits() - address.prefixLength());
             case "name" -> Comparator.comparing(InterfaceAddress::device);
             case "private" -> Comparator.comparing(address -> !address.isPrivate());
             default -> Comparator.comparing(address -> address.host().first());

@@ -67,7 +67,7 @@ public record InterfaceAddress(String device, IpNetwork host, int prefixLength, 
                     device.getName(), host, address.getNetworkPrefixLength(), isUp, hasDefaultRoute));
         }
         Collections.reverse(addresses); // The JDK lists the primary address last.
-        return addresses;
+        return Collections.unmodifiableList(addresses);
     }
 
     /** The interface of the first default route, of IPv4 or else of IPv6; empty if there is none. */

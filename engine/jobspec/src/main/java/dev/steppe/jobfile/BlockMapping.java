@@ -151,7 +151,7 @@ final class BlockMapping {
                 if (part == null) {
                     unknown(open, block.block().type(), block.block().place(), true);
                 } else if (isFit(open, part, block.block(), blocks.get(part))) {
-                    blocks.computeIfAbsent(part, unused -> new ArrayList<>()).add(block);
+                    blocks.computeIfAbsent(part, _ -> new ArrayList<>()).add(block);
                 }
             }
         } catch (HclFault fault) {

@@ -52,7 +52,7 @@ final class ContentMapping {
             if (fields.containsKey(type)) {
                 throw new HclFault(block.block().place(), type + " is set as an attribute too; remove one of them");
             }
-            blocks.computeIfAbsent(type, unused -> new ArrayList<>()).add(json);
+            blocks.computeIfAbsent(type, _ -> new ArrayList<>()).add(json);
         }
         blocks.forEach(
                 (type, list) -> fields.put(type, new Json.Arr(list, list.get(0).place())));

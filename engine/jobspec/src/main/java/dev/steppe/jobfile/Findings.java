@@ -103,8 +103,8 @@ final class Findings {
     List<HclProblem> inOrder() {
         List<HclProblem> ordered = new ArrayList<>(found);
         ordered.sort(Comparator.comparing((HclProblem problem) -> problem.file().equals(file))
-                .thenComparing(problem -> problem.place().line())
-                .thenComparing(problem -> problem.place().column()));
+                .thenComparingInt(problem -> problem.place().line())
+                .thenComparingInt(problem -> problem.place().column()));
         return ordered;
     }
 }

@@ -476,24 +476,22 @@ public final class GroupSettingsReader {
     }
 
     private static @Nullable Object value(Json value) {
-        if (value instanceof Json.Obj object) {
-            return values(object);
-        } else if (value instanceof Json.Arr list) {
-            List<Object> values = new ArrayList<>();
-            for (Json item : list.items()) {
-                Object plain = value(item);
-                if (plain != null) {
-                    values.add(plain);
+        return switch (value) {
+            case Json.Obj object -> values(object);
+            case Json.Arr list -> {
+                List<Object> values = new ArrayList<>();
+                for (Json item : list.items()) {
+                    Object plain = value(item);
+                    if (plain != null) {
+                        values.add(plain);
+                    }
                 }
+                yield values;
             }
-            return values;
-        } else if (value instanceof Json.Text text) {
-            return text.value();
-        } else if (value instanceof Json.Num number) {
-            return new BigDecimal(number.digits());
-        } else if (value instanceof Json.Bool flag) {
-            return flag.value();
-        }
-        return null;
+            case Json.Text text -> text.value();
+            case Json.Num number -> new BigDecimal(number.digits());
+            case Json.Bool flag -> flag.value();
+            case null, default -> null;
+        };
     }
 }

@@ -118,24 +118,23 @@ public final class JsonText {
     }
 
     private static void write(Json value, JsonGenerator generator) throws IOException {
-        if (value instanceof Json.Obj object) {
-            generator.writeStartObject();
-            writeFields(object.fields(), generator);
-            generator.writeEndObject();
-        } else if (value instanceof Json.Arr list) {
-            generator.writeStartArray();
-            for (Json item : list.items()) {
-                write(item, generator);
+        switch (value) {
+            case Json.Obj object -> {
+                generator.writeStartObject();
+                writeFields(object.fields(), generator);
+                generator.writeEndObject();
             }
-            generator.writeEndArray();
-        } else if (value instanceof Json.Text text) {
-            generator.writeString(text.value());
-        } else if (value instanceof Json.Num number) {
-            generator.writeNumber(number.digits());
-        } else if (value instanceof Json.Bool bool) {
-            generator.writeBoolean(bool.value());
-        } else {
-            generator.writeNull();
+            case Json.Arr list -> {
+                generator.writeStartArray();
+                for (Json item : list.items()) {
+                    write(item, generator);
+                }
+                generator.writeEndArray();
+            }
+            case Json.Text text -> generator.writeString(text.value());
+            case Json.Num number -> generator.writeNumber(number.digits());
+            case Json.Bool bool -> generator.writeBoolean(bool.value());
+            case null, default -> generator.writeNull();
         }
     }
 

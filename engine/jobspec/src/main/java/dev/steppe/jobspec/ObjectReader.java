@@ -257,7 +257,7 @@ public final class ObjectReader {
                 wrongKind(pathOf(name) + "." + JsonText.printable(key), item, "a text");
             }
         });
-        return texts;
+        return Collections.unmodifiableSortedMap(texts);
     }
 
     /** An object; null if absent. Repeated calls return the same instance, which remembers the fields already read. */
@@ -298,7 +298,7 @@ public final class ObjectReader {
         }
         items = items.isEmpty() ? new ArrayList<>() : items;
         items.addAll(objects);
-        return objects;
+        return Collections.unmodifiableList(objects);
     }
 
     /** An object whose values are objects, ordered by name; empty if absent. */

@@ -4,6 +4,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +59,7 @@ public record TaskAction(String name, String command, List<String> arguments) {
             actions.add(action);
         }
         reader.problems().found().forEach(problem -> problems.accept(problem.field(), problem.violation()));
-        return actions;
+        return Collections.unmodifiableList(actions);
     }
 
     /** Spares most tasks the parsing of their kept fields. An escape could spell the name too. */

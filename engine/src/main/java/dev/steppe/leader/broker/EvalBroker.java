@@ -193,9 +193,7 @@ public final class EvalBroker {
         TrackedEvaluation known = byId.get(row.id());
         if (known == null) {
             if (!row.status().isTerminal()) {
-                admit(
-                        new TrackedEvaluation(row, jobs.computeIfAbsent(row.job(), unused -> new JobEvaluations())),
-                        nowMs);
+                admit(new TrackedEvaluation(row, jobs.computeIfAbsent(row.job(), _ -> new JobEvaluations())), nowMs);
             }
             return;
         }

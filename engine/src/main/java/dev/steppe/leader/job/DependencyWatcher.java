@@ -122,7 +122,7 @@ public final class DependencyWatcher {
         if (!awaited.isEmpty()) {
             awaitedBy.put(job, awaited);
             awaited.forEach(other ->
-                    waitersFor.computeIfAbsent(other, unused -> new TreeSet<>()).add(job));
+                    waitersFor.computeIfAbsent(other, _ -> new TreeSet<>()).add(job));
             due.add(job);
         }
     }
@@ -146,8 +146,7 @@ public final class DependencyWatcher {
             // A job that was created anew was purged before.
             if (job == null
                     || job.indexes().createIndex() > checkedIndex
-                    || JobGate.isDecisive(
-                            outcomes.computeIfAbsent(key, unused -> ProgressReader.outcomeOf(view, job)))) {
+                    || JobGate.isDecisive(outcomes.computeIfAbsent(key, _ -> ProgressReader.outcomeOf(view, job)))) {
                 due.addAll(waitersFor.getOrDefault(key, Collections.emptySortedSet()));
             }
         }

@@ -36,7 +36,7 @@ final class HealthChanges {
     /** {@code view} shows a change of health in this deployment. */
     void note(long deploymentId, JobKey job, StateView view) {
         waiting.put(deploymentId, new Change(job, view.index()));
-        waitingByJob.computeIfAbsent(job, unused -> new TreeSet<>()).add(deploymentId);
+        waitingByJob.computeIfAbsent(job, _ -> new TreeSet<>()).add(deploymentId);
         toCheck.add(deploymentId);
     }
 

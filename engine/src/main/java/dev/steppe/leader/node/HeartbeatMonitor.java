@@ -429,7 +429,7 @@ public final class HeartbeatMonitor {
     }
 
     private void propose(NodeStatus status, NodeLease lease) {
-        changes.computeIfAbsent(status, unused -> new ArrayList<>()).add(lease);
+        changes.computeIfAbsent(status, _ -> new ArrayList<>()).add(lease);
     }
 
     private void propose(Consumer<Command> proposals) {

@@ -236,7 +236,7 @@ public final class CollectionPolicy {
     }
 
     private BatchRun runOf(JobVersion job) {
-        return runs.computeIfAbsent(job.key(), unused -> BatchRun.of(state, job));
+        return runs.computeIfAbsent(job.key(), _ -> BatchRun.of(state, job));
     }
 
     /** Whether a service will not reschedule it: it did not fail, was already replaced, or has no attempts left. */
@@ -415,6 +415,6 @@ public final class CollectionPolicy {
     }
 
     private JobSummary summaryOf(JobKey key) {
-        return summaries.computeIfAbsent(key, unused -> new JobSummary(state, key));
+        return summaries.computeIfAbsent(key, _ -> new JobSummary(state, key));
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +101,7 @@ public final class CodedReason implements Comparable<CodedReason> {
         for (Object argument : arguments) {
             words.addAll(argument instanceof CodedReason cause ? cause.words() : List.of((String) argument));
         }
-        return words;
+        return Collections.unmodifiableList(words);
     }
 
     /**

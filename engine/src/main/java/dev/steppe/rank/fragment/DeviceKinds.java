@@ -23,7 +23,7 @@ final class DeviceKinds {
         for (int i = 0; i < kinds.length; i++) {
             DeviceGroup group = devices.get(i);
             Model model = new Model(group.vendor(), group.type(), group.name(), group.attributes());
-            kinds[i] = numbers.computeIfAbsent(model, unused -> {
+            kinds[i] = numbers.computeIfAbsent(model, _ -> {
                 groups.add(new DeviceGroup(model.vendor(), model.type(), model.name(), List.of(), model.attributes()));
                 return groups.size() - 1;
             });

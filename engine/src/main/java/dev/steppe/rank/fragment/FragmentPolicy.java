@@ -61,7 +61,7 @@ public final class FragmentPolicy {
         Request request = new Request(requested, needs);
         FragmentTerm term = terms.get(request);
         if (term == null) {
-            DeviceCosts shared = costs.computeIfAbsent(needs, unused -> new DeviceCosts(fleet, now, needs));
+            DeviceCosts shared = costs.computeIfAbsent(needs, _ -> new DeviceCosts(fleet, now, needs));
             term = new FragmentTerm(fleet, now, shared, needs, requested);
             terms.put(request, term);
         }

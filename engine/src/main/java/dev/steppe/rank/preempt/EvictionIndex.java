@@ -62,7 +62,7 @@ public final class EvictionIndex {
         }
         show(view);
         AccountScope scope = AccountScope.ofQuota(quota);
-        return sums.computeIfAbsent(List.of(quota, priority), unused -> {
+        return sums.computeIfAbsent(List.of(quota, priority), _ -> {
             Usage sum = Usage.NONE;
             for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
                 if (mayEvictUnder(scope, ordinal, priority, view)) {
@@ -178,8 +178,8 @@ public final class EvictionIndex {
     private void move(int ordinal, int key) {
         int former = keys.setInt(ordinal, key);
         if (former != key) {
-            byPriority.computeIfAbsent(former, unused -> new BitSet()).clear(ordinal);
-            byPriority.computeIfAbsent(key, unused -> new BitSet()).set(ordinal);
+            byPriority.computeIfAbsent(former, _ -> new BitSet()).clear(ordinal);
+            byPriority.computeIfAbsent(key, _ -> new BitSet()).set(ordinal);
         }
     }
 }

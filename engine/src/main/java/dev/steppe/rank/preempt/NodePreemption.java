@@ -202,7 +202,7 @@ final class NodePreemption {
         List<Integer> order = new ArrayList<>(going);
         order.sort(Comparator.comparingInt(i -> -options[i].members().size()));
         for (int i : order) {
-            going.remove((Integer) i);
+            going.remove(/* element */ (Integer) i);
             add(freed[i], 1, left);
             if (!GroupNeed.isCovered(left) || !hasPartsWithout(going)) {
                 going.add(i);

@@ -183,8 +183,7 @@ public final class PreemptionSearch implements VictimSearch {
             lastUnderAccounts = last;
         }
         return last.byScope()
-                .computeIfAbsent(
-                        scope, unused -> new AccountCandidates(scope, version, neighbours, index, proposal.view()));
+                .computeIfAbsent(scope, _ -> new AccountCandidates(scope, version, neighbours, index, proposal.view()));
     }
 
     private GroupNeed needOf(TaskGroup group, GroupRequest needs) {

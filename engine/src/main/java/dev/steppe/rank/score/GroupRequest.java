@@ -125,7 +125,7 @@ public final class GroupRequest {
      * @param seed where the search for dynamic ports begins; any number
      */
     public NodeOffer on(Node node, Occupancy taken, int seed) {
-        return on(node, unused -> true, () -> taken, seed);
+        return on(node, _ -> true, () -> taken, seed);
     }
 
     /**

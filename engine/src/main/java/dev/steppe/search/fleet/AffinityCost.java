@@ -41,7 +41,7 @@ final class AffinityCost implements PlacementCost {
             List<Affinity> all = cohort.hasVariable() ? affinitiesOf(cohort) : List.of();
             for (Entry entry : all.isEmpty() ? List.<Entry>of() : cohort.members) {
                 if (entry.isVariable() && (countsWanted || !entry.isWanted())) {
-                    lists[entry.item] = numbers.computeIfAbsent(all, unused -> numbers.size());
+                    lists[entry.item] = numbers.computeIfAbsent(all, _ -> numbers.size());
                 }
             }
         }

@@ -34,7 +34,7 @@ final class FailingNodes {
             }
             for (FailedSuccessors.Failure failure : row.failures()) {
                 closedToSome.set(node);
-                byJob.computeIfAbsent(failure.job(), unused -> new BitSet()).set(node);
+                byJob.computeIfAbsent(failure.job(), _ -> new BitSet()).set(node);
             }
         }
     }

@@ -67,9 +67,8 @@ final class NodeEligibility implements Problem.Eligibility {
             boolean isPlain = requestOf(cohort).isEverywhere()
                     && failing.closedTo(entry.slot.job()).isEmpty()
                     && !Topology.of(cohort.job()).isRequired();
-            kindsOfCohorts[cohort.number] = isPlain
-                    ? kinds.computeIfAbsent(trial.requirementsOf(cohort.work()), unused -> add(entry))
-                    : add(entry);
+            kindsOfCohorts[cohort.number] =
+                    isPlain ? kinds.computeIfAbsent(trial.requirementsOf(cohort.work()), _ -> add(entry)) : add(entry);
         }
         return kindsOfCohorts[cohort.number];
     }

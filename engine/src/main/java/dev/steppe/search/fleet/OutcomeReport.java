@@ -114,7 +114,7 @@ final class OutcomeReport {
 
     private void hold(Pin cause, Entry entry) {
         if (cause.isObstacle()) {
-            held.computeIfAbsent(cause, unused -> new LinkedHashSet<>()).add(entry.slot);
+            held.computeIfAbsent(cause, _ -> new LinkedHashSet<>()).add(entry.slot);
         }
     }
 

@@ -156,7 +156,7 @@ final class Roster {
     }
 
     private Cohort cohortOf(Allocation.Slot slot, Map<JobKey, JobVersion> coming) {
-        List<Cohort> ofJob = byJob.computeIfAbsent(slot.job(), unused -> new ArrayList<>(1));
+        List<Cohort> ofJob = byJob.computeIfAbsent(slot.job(), _ -> new ArrayList<>(1));
         for (int i = ofJob.size() - 1; i >= 0; i--) {
             if (ofJob.get(i).name.equals(slot.group())) {
                 return ofJob.get(i);

@@ -134,8 +134,7 @@ final class SiblingTerms {
             for (int number : numbers.stream().distinct().toList()) {
                 for (Entry entry : cohort.members) {
                     if (entry.isVariable()) {
-                        holders.computeIfAbsent(number, unused -> new ArrayList<>())
-                                .add(entry);
+                        holders.computeIfAbsent(number, _ -> new ArrayList<>()).add(entry);
                     }
                 }
             }
@@ -246,7 +245,7 @@ final class SiblingTerms {
                 ? valuesOf(spread.attribute())
                 : values.computeIfAbsent(
                         List.of(spread.attribute(), named),
-                        unused -> read(spread.attribute(), text -> named.contains(text) ? text : OTHER_VALUES));
+                        _ -> read(spread.attribute(), text -> named.contains(text) ? text : OTHER_VALUES));
         int rest =
                 100 - spread.shares().stream().mapToInt(Spread.Share::percent).sum();
         Map<String, Integer> percents = new HashMap<>(Map.of(OTHER_VALUES, Math.max(0, rest))); // look-up only
@@ -278,7 +277,7 @@ final class SiblingTerms {
             SiblingSet.Weights weights = new SiblingSet.Weights(
                     weight, isGuarded ? costOfCloser(items.length, priceMin) : 0, isGuarded ? guard : 0);
             problem.addSet(SiblingSet.spread(items, by.ofNode, value -> 0, weights));
-            distances.computeIfAbsent(attribute, unused -> new ArrayList<>()).add(new Share(items, by, value -> 1));
+            distances.computeIfAbsent(attribute, _ -> new ArrayList<>()).add(new Share(items, by, value -> 1));
             if (weight > 0) {
                 problem.seekGains();
             }
@@ -288,7 +287,7 @@ final class SiblingTerms {
     private Values valuesOf(String attribute) {
         return values.computeIfAbsent(
                 List.of(attribute),
-                unused -> attribute.equals(RebalanceGoal.NODE)
+                _ -> attribute.equals(RebalanceGoal.NODE)
                         ? new Values(null, List.of(), (int)
                                 roster.nodes().filter(scope::isReady).count())
                         : read(attribute, UnaryOperator.identity()));
@@ -302,7 +301,7 @@ final class SiblingTerms {
                     String text = target.valueOn(roster.view.nodeAt(node).node());
                     return text == null
                             ? MISSING
-                            : numbers.computeIfAbsent(grouping.apply(text), unused -> numbers.size() + 1);
+                            : numbers.computeIfAbsent(grouping.apply(text), _ -> numbers.size() + 1);
                 })
                 .toArray();
         List<String> texts = new ArrayList<>(List.of(""));

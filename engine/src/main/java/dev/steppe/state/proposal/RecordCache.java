@@ -56,7 +56,7 @@ public final class RecordCache {
     /** See {@link StateView#liveAllocationsOn}; the list must not be modified. */
     List<Allocation> liveOn(int nodeOrdinal, StateView view) {
         show(view);
-        OfNode node = byNode.computeIfAbsent(nodeOrdinal, (int unused) -> new OfNode());
+        OfNode node = byNode.computeIfAbsent(nodeOrdinal, (int _) -> new OfNode());
         if (node.viewNumber != viewCount && !node.isValidIn(view, nodeOrdinal)) {
             List<Allocation> live = view.liveAllocationsOn(nodeOrdinal);
             recordCount -= node.records.length;
@@ -75,7 +75,7 @@ public final class RecordCache {
     /** The live allocations of the job, ordered by id; the list must not be modified. */
     List<Allocation> liveOf(JobKey job, StateView view) {
         show(view);
-        return byJob.computeIfAbsent(job, unused -> view.cursorOfJob(job).liveRecords());
+        return byJob.computeIfAbsent(job, _ -> view.cursorOfJob(job).liveRecords());
     }
 
     @SuppressWarnings("ReferenceEquality") // Another object only costs another comparison.

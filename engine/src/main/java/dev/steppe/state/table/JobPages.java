@@ -131,7 +131,7 @@ public final class JobPages {
     /** Adds a job that has no row yet. */
     public void create(JobVersion version) {
         if (!version.tag().isEmpty()) {
-            put(JobSlot.empty(version.key()).with(version, unused -> true));
+            put(JobSlot.empty(version.key()).with(version, _ -> true));
             return;
         }
         select(version.key());
@@ -185,7 +185,7 @@ public final class JobPages {
         JobSlot slot = slotOf(key);
         JobVersion current = slot.current();
         if (current != null) {
-            put(slot.with(current.withPlacementIndex(placementIndex), unused -> true));
+            put(slot.with(current.withPlacementIndex(placementIndex), _ -> true));
         }
         return current != null;
     }

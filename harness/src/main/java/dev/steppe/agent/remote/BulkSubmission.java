@@ -165,7 +165,7 @@ public final class BulkSubmission {
                 outcomes.add(Outcome.failed(fault));
             }
         }
-        return outcomes;
+        return Collections.unmodifiableList(outcomes);
     }
 
     private static Outcome outcome(JsonNode row) {

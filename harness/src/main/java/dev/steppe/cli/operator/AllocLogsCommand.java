@@ -83,7 +83,7 @@ final class AllocLogsCommand extends RemoteCommand {
         }
         if (output().isJson()) {
             String text = collected.toString(StandardCharsets.UTF_8);
-            print(root -> root.put("allocationId", id).put("task", name).put("text", text), unused -> {});
+            print(root -> root.put("allocationId", id).put("task", name).put("text", text), _ -> {});
         }
         return 0;
     }

@@ -68,7 +68,7 @@ abstract class InteractiveCommand extends RemoteCommand {
                         .put("exitCode", exitCode)
                         .put("stdout", out.toString(StandardCharsets.UTF_8))
                         .put("stderr", err.toString(StandardCharsets.UTF_8)),
-                unused -> {});
+                _ -> {});
         return exitCode;
     }
 }

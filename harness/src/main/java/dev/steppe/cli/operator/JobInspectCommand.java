@@ -78,7 +78,7 @@ final class JobInspectCommand extends RemoteCommand {
                     + ": leave out --hcl to print the job as JSON");
         }
         if (output().isJson()) {
-            print(root -> root.set("submission", json), unused -> {});
+            print(root -> root.set("submission", json), _ -> {});
             return;
         }
         ApiJob.Submission source = ApiJson.read(json, ApiJob.Submission.class);

@@ -56,7 +56,7 @@ final class PipelineCommands {
     }
 
     /** Sets whether a job is held. */
-    private abstract static class Holding extends RemoteCommand {
+    abstract static class Holding extends RemoteCommand {
         private final boolean isHeld;
 
         @Parameters(index = "0", paramLabel = "JOB", description = "Id of the job.")

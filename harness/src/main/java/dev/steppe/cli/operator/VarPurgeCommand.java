@@ -24,7 +24,7 @@ final class VarPurgeCommand extends VariableWrite {
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         boolean isAbsent = new RowLookup(agent).isAbsent(target(path()));
-        JsonNode unused = write(agent);
+        var _ = write(agent);
         if (isAbsent) {
             throw new OperatingFault("variable " + path() + " does not exist: list all with steppe var list");
         }

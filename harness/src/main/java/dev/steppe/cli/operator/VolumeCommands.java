@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 final class VolumeCommands {
     private VolumeCommands() {}
 
-    private abstract static class Store extends RemoteCommand {
+    abstract static class Store extends RemoteCommand {
         @Parameters(
                 paramLabel = "FILE",
                 description = "The description of the volume in HCL or JSON, or - for standard input.")
@@ -45,7 +45,7 @@ final class VolumeCommands {
     @Command(name = "register", description = "Registers an existing directory of a node as a host volume.")
     static final class Register extends Store {}
 
-    private abstract static class Removal extends RemoteCommand {
+    abstract static class Removal extends RemoteCommand {
         @Parameters(paramLabel = "VOLUME", description = "First characters of the id of the volume.")
         private String volume = "";
 

@@ -40,19 +40,22 @@ final class LoadPhases {
     }
 
     static void arrivals(ObjectNode node, Pace pace) {
-        if (pace instanceof Pace.Open open) {
-            node.put("shape", open.burst() > 1 ? "burst" : "steady");
-            node.put("ratePerSecond", LoadDocument.rounded(open.placementsPerSecond()));
-            node.put("burst", open.burst());
-        } else if (pace instanceof Pace.Recorded recorded) {
-            node.put("shape", "trace");
-            node.put("jobs", recorded.trace().arrivals().size());
-            node.put("durationMs", recorded.trace().durationNs() / 1_000_000);
-        } else if (pace instanceof Pace.Closed closed) {
-            node.put("shape", "closed");
-            node.put("openJobs", closed.jobCount());
-        } else {
-            node.put("shape", "accepted");
+        switch (pace) {
+            case Pace.Open open -> {
+                node.put("shape", open.burst() > 1 ? "burst" : "steady");
+                node.put("ratePerSecond", LoadDocument.rounded(open.placementsPerSecond()));
+                node.put("burst", open.burst());
+            }
+            case Pace.Recorded recorded -> {
+                node.put("shape", "trace");
+                node.put("jobs", recorded.trace().arrivals().size());
+                node.put("durationMs", recorded.trace().durationNs() / 1_000_000);
+            }
+            case Pace.Closed closed -> {
+                node.put("shape", "closed");
+                node.put("openJobs", closed.jobCount());
+            }
+            case null, default -> node.put("shape", "accepted");
         }
     }
 

@@ -231,6 +231,7 @@ final class LoadScreen {
                 ramp.kneePerSecond());
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotations are not a dependency.
     private void print(String line, Object... values) {
         out.println(String.format(Locale.ROOT, line, values));
     }

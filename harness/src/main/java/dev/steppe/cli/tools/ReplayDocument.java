@@ -138,6 +138,7 @@ final class ReplayDocument {
         return lines.toString();
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotations are not a dependency.
     private static void line(StringBuilder lines, String format, Object... values) {
         lines.append(String.format(Locale.ROOT, format, values)).append(System.lineSeparator());
     }

@@ -176,6 +176,7 @@ final class LineChart implements Block {
         return values;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotations are not a dependency.
     private static void append(StringBuilder svg, String format, Object... values) {
         svg.append(String.format(Locale.ROOT, format, values));
     }

@@ -105,6 +105,6 @@ final class DefaultAssignments {
     }
 
     private Occupancy occupancyOf(Node node) {
-        return nodes.computeIfAbsent(node.id(), unused -> new Occupancy(node));
+        return nodes.computeIfAbsent(node.id(), _ -> new Occupancy(node));
     }
 }

@@ -23,7 +23,7 @@ final class DocumentRows {
     private final Map<String, Node> nodes = new HashMap<>();
 
     void add(JobVersion row) {
-        List<JobVersion> all = versions.computeIfAbsent(row.key(), unused -> new ArrayList<>());
+        List<JobVersion> all = versions.computeIfAbsent(row.key(), _ -> new ArrayList<>());
         all.add(row);
         all.sort(OLDEST_FIRST);
         keysById.putIfAbsent(row.key().id(), row.key());

@@ -30,8 +30,7 @@ public final class WorldIds {
 
     /** The id of the allocation called {@code text}, which is not empty. */
     AllocationId known(String text) {
-        AllocationId id =
-                allocationIds.computeIfAbsent(text, unused -> AllocationId.of(TERM, allocationIds.size() + 1L, 0));
+        AllocationId id = allocationIds.computeIfAbsent(text, _ -> AllocationId.of(TERM, allocationIds.size() + 1L, 0));
         allocationTexts.put(id, text);
         return id;
     }
@@ -46,14 +45,14 @@ public final class WorldIds {
         if (text.isEmpty()) {
             return 0;
         }
-        long id = deploymentIds.computeIfAbsent(text, unused -> deploymentIds.size() + 1L);
+        long id = deploymentIds.computeIfAbsent(text, _ -> deploymentIds.size() + 1L);
         deploymentTexts.put(id, text);
         return id;
     }
 
     /** The id of the evaluation called {@code text}; 0 if that is empty. */
     long evaluation(String text) {
-        return text.isEmpty() ? 0 : evaluationIds.computeIfAbsent(text, unused -> evaluationIds.size() + 1L);
+        return text.isEmpty() ? 0 : evaluationIds.computeIfAbsent(text, _ -> evaluationIds.size() + 1L);
     }
 
     /** The document's id of the allocation; the engine's id if the document does not contain it. */

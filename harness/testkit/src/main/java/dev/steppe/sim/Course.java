@@ -126,7 +126,7 @@ public final class Course {
         if (isCalm || choices.size() < 2) {
             return 0;
         }
-        int number = ++counts.computeIfAbsent(stream, unused -> new int[1])[0];
+        int number = ++counts.computeIfAbsent(stream, _ -> new int[1])[0];
         if (random == null) {
             Point point = new Point(
                     stream + " " + number, choices.stream().map(SceneJson::word).toList());

@@ -11,55 +11,40 @@ record FaultInjector(RaftWorld world) {
     private static final int PAGE_BYTES = 4_096;
 
     void inject(Fault fault) {
-        if (fault instanceof Fault.Kill kill) {
-            ifUp(kill.member(), member -> kill(member, kill.restart()));
-        } else if (fault instanceof Fault.PowerLoss loss) {
-            ifUp(loss.member(), member -> losePower(member, loss.restart()));
-        } else if (fault instanceof Fault.Blackout blackout) {
-            loseAllPower(blackout);
-        } else if (fault instanceof Fault.Pause pause) {
-            ifUp(pause.member(), member -> pause(member, pause.durationMs()));
-        } else if (fault instanceof Fault.Suspend suspension) {
-            ifUp(suspension.member(), member -> suspend(member, suspension));
-        } else if (fault instanceof Fault.Stall stall) {
-            ifUp(stall.member(), member -> stall(member, stall));
-        } else if (fault instanceof Fault.JumpClock jump) {
-            ifUp(jump.member(), member -> jump(member, jump.byMs()));
-        } else if (fault instanceof Fault.Partition partition) {
-            partition(partition);
-        } else if (fault instanceof Fault.Isolate isolation) {
-            world.find(isolation.member()).ifPresent(member -> world.isolate(member, isolation.durationMs()));
-        } else if (fault instanceof Fault.Clog clog) {
-            clog(clog);
-        } else if (fault instanceof Fault.Sever sever) {
-            sever(sever);
-        } else if (fault instanceof Fault.FlipFrames) {
-            world.corruption.begin();
-        } else {
-            injectIntoDisk(fault);
+        switch (fault) {
+            case Fault.Kill kill -> ifUp(kill.member(), member -> kill(member, kill.restart()));
+            case Fault.PowerLoss loss -> ifUp(loss.member(), member -> losePower(member, loss.restart()));
+            case Fault.Blackout blackout -> loseAllPower(blackout);
+            case Fault.Pause pause -> ifUp(pause.member(), member -> pause(member, pause.durationMs()));
+            case Fault.Suspend suspension -> ifUp(suspension.member(), member -> suspend(member, suspension));
+            case Fault.Stall stall -> ifUp(stall.member(), member -> stall(member, stall));
+            case Fault.JumpClock jump -> ifUp(jump.member(), member -> jump(member, jump.byMs()));
+            case Fault.Partition partition -> partition(partition);
+            case Fault.Isolate isolation ->
+                world.find(isolation.member()).ifPresent(member -> world.isolate(member, isolation.durationMs()));
+            case Fault.Clog clog -> clog(clog);
+            case Fault.Sever sever -> sever(sever);
+            case Fault.FlipFrames _ -> world.corruption.begin();
+            case null, default -> injectIntoDisk(fault);
         }
     }
 
     private void injectIntoDisk(Fault fault) {
-        if (fault instanceof Fault.CrashAtDisk crash) {
-            ifUp(crash.member(), member -> member.crashAt(member.disk.stepCount() + crash.stepCount()));
-        } else if (fault instanceof Fault.FailForce failure) {
-            ifUp(failure.member(), member -> failForce(member, failure));
-        } else if (fault instanceof Fault.FillDisk fill) {
-            ifUp(fill.member(), member -> fill(member, fill));
-        } else if (fault instanceof Fault.SlowDisk slow) {
-            ifUp(slow.member(), member -> slow(member, slow.durationMs()));
-        } else if (fault instanceof Fault.LyingDisk lie) {
-            damage(lie.member(), member -> lie(member, lie.stepCount()));
-        } else if (fault instanceof Fault.Rot rot) {
-            damage(rot.member(), member -> rot(member, rot));
-        } else if (fault instanceof Fault.RotUnderfoot rot) {
-            damage(rot.member(), member -> rotUnderfoot(member, rot));
-        } else if (fault instanceof Fault.Misdirect misdirection) {
-            damage(misdirection.member(), member -> misdirect(member, misdirection));
-        } else {
-            Fault.Wipe wipe = (Fault.Wipe) fault;
-            ifUp(wipe.member(), member -> wipe(member, wipe.restart()));
+        switch (fault) {
+            case Fault.CrashAtDisk crash ->
+                ifUp(crash.member(), member -> member.crashAt(member.disk.stepCount() + crash.stepCount()));
+            case Fault.FailForce failure -> ifUp(failure.member(), member -> failForce(member, failure));
+            case Fault.FillDisk fill -> ifUp(fill.member(), member -> fill(member, fill));
+            case Fault.SlowDisk slow -> ifUp(slow.member(), member -> slow(member, slow.durationMs()));
+            case Fault.LyingDisk lie -> damage(lie.member(), member -> lie(member, lie.stepCount()));
+            case Fault.Rot rot -> damage(rot.member(), member -> rot(member, rot));
+            case Fault.RotUnderfoot rot -> damage(rot.member(), member -> rotUnderfoot(member, rot));
+            case Fault.Misdirect misdirection ->
+                damage(misdirection.member(), member -> misdirect(member, misdirection));
+            case null, default -> {
+                Fault.Wipe wipe = (Fault.Wipe) fault;
+                ifUp(wipe.member(), member -> wipe(member, wipe.restart()));
+            }
         }
     }
 

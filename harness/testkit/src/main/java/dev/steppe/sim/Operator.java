@@ -129,16 +129,13 @@ final class Operator {
     }
 
     private static @Nullable Membership next(Membership now, MembershipChange change) {
-        if (change instanceof AddLearner add) {
-            return now.withLearner(add.server());
-        } else if (change instanceof Promote promote) {
-            return now.promoted(promote.memberId());
-        } else if (change instanceof Demote demote) {
-            return now.demoted(demote.memberId());
-        } else if (change instanceof Remove remove) {
-            return now.without(remove.memberId());
-        }
-        return null;
+        return switch (change) {
+            case AddLearner add -> now.withLearner(add.server());
+            case Promote promote -> now.promoted(promote.memberId());
+            case Demote demote -> now.demoted(demote.memberId());
+            case Remove remove -> now.without(remove.memberId());
+            case null, default -> null;
+        };
     }
 
     /** Waits for the outcome of a membership change. */

@@ -347,29 +347,22 @@ public final class RaftCore {
     }
 
     private void process(RaftInput input, long nowNs, RaftOutput output) {
-        if (input instanceof RaftInput.Arrived arrived) {
-            receive(arrived, nowNs, output);
-        } else if (input instanceof RaftInput.Forced forced) {
-            onForced(forced, nowNs, output);
-        } else if (input instanceof RaftInput.Proposed proposed) {
-            onProposed(proposed, nowNs, output);
-        } else if (input instanceof RaftInput.ReadRequested request) {
-            onReadRequested(request, nowNs, output);
-        } else if (input instanceof RaftInput.HardStateForced hardState) {
-            onHardStateForced(hardState.hardSequence(), nowNs, output);
-        } else if (input instanceof RaftInput.MembershipRequested request) {
-            onMembershipRequested(request.membership(), nowNs, output);
-        } else if (input instanceof RaftInput.TransferRequested request) {
-            onTransferRequested(request.targetId(), nowNs, output);
-        } else if (input instanceof RaftInput.ElectionTimeoutChosen chosen) {
-            memberState.choose(chosen.electionMinNs());
-            election.restartTimer(nowNs);
-        } else if (input instanceof RaftInput.ElectionTimeoutReported report && memberState.role() == Role.LEADER) {
-            leaderState.onElectionTimeoutReported(report.electionMinNs());
-        } else if (input instanceof RaftInput.Signal signal) {
-            onSignal(signal, nowNs, output);
-        } else {
-            processSnapshotInput(input, nowNs, output);
+        switch (input) {
+            case RaftInput.Arrived arrived -> receive(arrived, nowNs, output);
+            case RaftInput.Forced forced -> onForced(forced, nowNs, output);
+            case RaftInput.Proposed proposed -> onProposed(proposed, nowNs, output);
+            case RaftInput.ReadRequested request -> onReadRequested(request, nowNs, output);
+            case RaftInput.HardStateForced hardState -> onHardStateForced(hardState.hardSequence(), nowNs, output);
+            case RaftInput.MembershipRequested request -> onMembershipRequested(request.membership(), nowNs, output);
+            case RaftInput.TransferRequested request -> onTransferRequested(request.targetId(), nowNs, output);
+            case RaftInput.ElectionTimeoutChosen chosen -> {
+                memberState.choose(chosen.electionMinNs());
+                election.restartTimer(nowNs);
+            }
+            case RaftInput.ElectionTimeoutReported report
+            when memberState.role() == Role.LEADER -> leaderState.onElectionTimeoutReported(report.electionMinNs());
+            case RaftInput.Signal signal -> onSignal(signal, nowNs, output);
+            case null, default -> processSnapshotInput(input, nowNs, output);
         }
     }
 

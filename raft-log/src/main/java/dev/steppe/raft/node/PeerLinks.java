@@ -16,6 +16,7 @@ import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.Transport;
 import java.net.BindException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -186,7 +187,7 @@ final class PeerLinks implements LinkListener, AutoCloseable {
                 }
             }
         }
-        return linksOfOthers;
+        return Collections.unmodifiableList(linksOfOthers);
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.steppe.raft.core.RaftOutput.TransferEnd;
 import dev.steppe.raft.core.RaftOutput.TransferVerdict;
 import dev.steppe.raft.core.RoundTrips;
 import dev.steppe.raft.quorum.Membership;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -169,7 +170,8 @@ final class PendingChanges {
     }
 
     private boolean isFar(int memberId) {
-        boolean isLimited = voterRoundTripMaxMs < TimeUnit.NANOSECONDS.toMillis(Long.MAX_VALUE);
+        boolean isLimited =
+                voterRoundTripMaxMs < Duration.ofNanos(Long.MAX_VALUE).toMillis();
         return isLimited
                 && memberId > 0
                 && memberId <= Membership.MEMBER_ID_MAX
@@ -178,13 +180,11 @@ final class PendingChanges {
     }
 
     private static Membership next(Membership now, MembershipChange change) {
-        if (change instanceof MembershipChange.AddLearner add) {
-            return now.withLearner(add.server());
-        } else if (change instanceof MembershipChange.Promote promote) {
-            return now.promoted(promote.memberId());
-        } else if (change instanceof MembershipChange.Demote demote) {
-            return now.demoted(demote.memberId());
-        }
-        return now.without(((MembershipChange.Remove) change).memberId());
+        return switch (change) {
+            case MembershipChange.AddLearner add -> now.withLearner(add.server());
+            case MembershipChange.Promote promote -> now.promoted(promote.memberId());
+            case MembershipChange.Demote demote -> now.demoted(demote.memberId());
+            case null, default -> now.without(((MembershipChange.Remove) change).memberId());
+        };
     }
 }

@@ -25,7 +25,7 @@ public final class NettyTraces {
             if (System.getProperty(JFR_PROPERTY) == null) {
                 System.setProperty(JFR_PROPERTY, "false");
                 try {
-                    boolean unused = PlatformDependent.isWindows(); // Initializes the class, which reads the property.
+                    var _ = PlatformDependent.isWindows(); // Initializes the class, which reads the property.
                 } finally {
                     System.clearProperty(JFR_PROPERTY);
                 }

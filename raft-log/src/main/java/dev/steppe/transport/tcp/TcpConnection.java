@@ -438,15 +438,16 @@ final class TcpConnection implements Link, FrameSink {
     void onTick(long nowNs) {
         TcpConfig.Times times = transport.config().times();
         boolean late = nowNs - startedNs > times.handshakeMaxNs();
-        if (state == State.TLS_HANDSHAKE) {
-            endIf(late, "TLS was not done", nowNs - startedNs);
-        } else if (state == State.HANDSHAKE) {
-            boolean mute = handshake != null && !handshake.hasReceivedFrame();
-            boolean isMuteForLong = mute && nowNs - handshakeStartNs > times.firstFrameMaxNs();
-            endIf(isMuteForLong, "the first frame had not come", nowNs - handshakeStartNs);
-            endIf(late, "the handshake was not done", nowNs - startedNs);
-        } else if (state == State.UP) {
-            tickLink(nowNs, times);
+        switch (state) {
+            case State.TLS_HANDSHAKE -> endIf(late, "TLS was not done", nowNs - startedNs);
+            case State.HANDSHAKE -> {
+                boolean mute = handshake != null && !handshake.hasReceivedFrame();
+                boolean isMuteForLong = mute && nowNs - handshakeStartNs > times.firstFrameMaxNs();
+                endIf(isMuteForLong, "the first frame had not come", nowNs - handshakeStartNs);
+                endIf(late, "the handshake was not done", nowNs - startedNs);
+            }
+            case State.UP -> tickLink(nowNs, times);
+            case null, default -> {}
         }
     }
 

@@ -189,7 +189,7 @@ final class TlsHandler {
             }
             return isNew;
         } else if (proof != null && !isProofTried) {
-            boolean unused = adoptProof();
+            var _ = adoptProof();
             return true;
         }
         return false;

@@ -373,7 +373,7 @@ public final class AllocationWriter {
     private ObjectNode job(Allocation row, JobVersion version) {
         VersionKey key = new VersionKey(
                 row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
-        return jobs.computeIfAbsent(key, unused -> new JobWriter(rows).job(version));
+        return jobs.computeIfAbsent(key, _ -> new JobWriter(rows).job(version));
     }
 
     /** Stands in for a version that is no longer kept: clients expect a job with the allocation's group and tasks. */

@@ -77,7 +77,7 @@ public enum JobCompletion {
         } else if (value instanceof ObjectNode block) {
             Set<String> present = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
             block.fieldNames().forEachRemaining(present::add);
-            absent.computeIfAbsent(type.name(), unused -> absentFields(type)).forEachEntry((name, zero) -> {
+            absent.computeIfAbsent(type.name(), _ -> absentFields(type)).forEachEntry((name, zero) -> {
                 if (!present.contains(name)) {
                     block.set(name, this == LITERAL ? NullNode.getInstance() : zero.deepCopy());
                 }

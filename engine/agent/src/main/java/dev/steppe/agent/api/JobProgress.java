@@ -60,7 +60,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
             if (allocation.origin().jobCreateIndex() == row.indexes().createIndex()) {
                 if (counts == null || !allocation.group().equals(group)) {
                     group = allocation.group();
-                    counts = groups.computeIfAbsent(group, unused -> new Counts());
+                    counts = groups.computeIfAbsent(group, _ -> new Counts());
                 }
                 count(counts, allocation, tasks);
                 isRunning |= runs(allocation);

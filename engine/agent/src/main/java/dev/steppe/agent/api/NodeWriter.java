@@ -100,7 +100,7 @@ public final class NodeWriter {
     private static Map<String, String> attributes(Node node, String driver) {
         String name = "driver." + driver;
         Map<String, String> attributes = new LinkedHashMap<>(node.attributes().subMap(name + ".", name + "/"));
-        attributes.compute(name, (unused, none) -> node.attributes().get(name));
+        attributes.compute(name, (_, none) -> node.attributes().get(name));
         return attributes;
     }
 

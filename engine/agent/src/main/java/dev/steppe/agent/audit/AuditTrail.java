@@ -91,7 +91,7 @@ public final class AuditTrail {
                     Map<String, String> names = ObjectNames.of(match.parameters(), request.query(), Content.NONE);
                     ObjectNode denied = describe(own, request, exchange, route, names);
                     if (isIdentified(denied) || log.hasBudgetFor(denied)) {
-                        var unused = log.append(Stage.DENIED, denied);
+                        var _ = log.append(Stage.DENIED, denied);
                     }
                 }
             }));
@@ -116,7 +116,7 @@ public final class AuditTrail {
         Exchange audited = new AuditedExchange(exchange, (body, status) -> {
             ObjectNode completed = completed(own, request.secret(), received, body, status);
             if (hasBothLines || status < BAD_REQUEST || isIdentified(completed)) {
-                var unused = log.append(Stage.COMPLETED, completed);
+                var _ = log.append(Stage.COMPLETED, completed);
             }
         });
         Consumer<Exchange> next = unlessAmbiguous(names, handler);
@@ -126,7 +126,7 @@ public final class AuditTrail {
         }
         CompletableFuture<Boolean> isWritten = log.append(Stage.RECEIVED, received);
         if (log.isEnforced()) {
-            var unused = isWritten.thenAccept(written -> resume(written, audited, executor, next));
+            var _ = isWritten.thenAccept(written -> resume(written, audited, executor, next));
         } else {
             next.accept(audited);
         }

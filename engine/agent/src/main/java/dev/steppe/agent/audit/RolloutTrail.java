@@ -46,7 +46,7 @@ public record RolloutTrail(AuditLog log) implements Consumer<RolloutRecord> {
         if (outcome != null) {
             line.put("outcome", word(outcome));
         }
-        var unused = log.append(outcome == null ? Stage.RECEIVED : Stage.COMPLETED, line);
+        var _ = log.append(outcome == null ? Stage.RECEIVED : Stage.COMPLETED, line);
     }
 
     private static String word(VerbOutcome outcome) {

@@ -75,9 +75,7 @@ public final class CatalogWatches {
         }
         byNode.put(waiting.request.nodeId(), waiting);
         for (ServiceListing known : waiting.request.known()) {
-            byService
-                    .computeIfAbsent(keyOf(known), unused -> new LinkedHashSet<>())
-                    .add(waiting);
+            byService.computeIfAbsent(keyOf(known), _ -> new LinkedHashSet<>()).add(waiting);
         }
         waiting.timer = executor.schedule(() -> respond(waiting, List.of()), WAIT_MAX_SECONDS, TimeUnit.SECONDS);
     }

@@ -76,7 +76,7 @@ final class ServiceIndex {
     private Draft draftOf(ApiService instance) {
         ServiceKey key = new ServiceKey(instance.namespace(), instance.serviceName());
         changed.add(key);
-        return drafts.computeIfAbsent(key, unused -> new Draft());
+        return drafts.computeIfAbsent(key, _ -> new Draft());
     }
 
     /** Publishes the changes since the last call as those of entry {@code index}. */
@@ -87,7 +87,7 @@ final class ServiceIndex {
         Set<ServiceKey> keys = new LinkedHashSet<>(changed);
         for (ServiceKey key : changed) {
             CatalogService before = service(key);
-            Draft draft = drafts.computeIfAbsent(key, unused -> new Draft());
+            Draft draft = drafts.computeIfAbsent(key, _ -> new Draft());
             CatalogService now = new CatalogService(
                     key, index, List.copyOf(draft.instances.values()), List.copyOf(draft.tagCounts.keySet()));
             published.put(key, now);

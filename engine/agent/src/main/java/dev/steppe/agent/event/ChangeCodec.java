@@ -47,19 +47,19 @@ final class ChangeCodec {
     static void write(Change change, long index, ChangeWriter out) {
         JobKey job = change.job();
         boolean isNewJob = out.beginRow(change.topic(), job);
-        if (change instanceof Change.OfEvaluation evaluation) {
-            writeEvaluation(evaluation.joined(), index, out);
-        } else if (change instanceof Removal removal) {
-            out.charge(isNewJob && job != null ? SMALL_RECORD_BYTES + HeapSize.of(job.id()) : 0);
-            writeRemoval(removal, index, out);
-        } else if (change instanceof Change.OfDeployment deployment) {
-            writeDeployment(deployment.joined(), out);
-        } else if (change instanceof Change.OfJob version && isPlain(version.joined())) {
-            writeJob(version, index, out);
-        } else {
-            out.number(WHOLE);
-            out.reference(change);
-            out.charge(bytesOfWhole(change));
+        switch (change) {
+            case Change.OfEvaluation evaluation -> writeEvaluation(evaluation.joined(), index, out);
+            case Removal removal -> {
+                out.charge(isNewJob && job != null ? SMALL_RECORD_BYTES + HeapSize.of(job.id()) : 0);
+                writeRemoval(removal, index, out);
+            }
+            case Change.OfDeployment deployment -> writeDeployment(deployment.joined(), out);
+            case Change.OfJob version when isPlain(version.joined()) -> writeJob(version, index, out);
+            case null, default -> {
+                out.number(WHOLE);
+                out.reference(change);
+                out.charge(bytesOfWhole(change));
+            }
         }
         out.endRow();
     }

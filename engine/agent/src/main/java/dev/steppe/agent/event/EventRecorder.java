@@ -134,8 +134,7 @@ public final class EventRecorder {
             current.wake().run();
         }
         if (isScheduled.compareAndSet(false, true)) {
-            ScheduledFuture<?> unused =
-                    running.schedule(() -> drain(isScheduled), IDLE_DELAY_MS, TimeUnit.MILLISECONDS);
+            ScheduledFuture<?> _ = running.schedule(() -> drain(isScheduled), IDLE_DELAY_MS, TimeUnit.MILLISECONDS);
         }
         if (queuedBytes.get() > Math.min(IDLE_MAX_BYTES, queueMaxBytes() / 2) && isHurried.compareAndSet(false, true)) {
             running.execute(() -> drain(isHurried));

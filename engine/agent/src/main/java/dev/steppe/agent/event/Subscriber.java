@@ -155,7 +155,7 @@ final class Subscriber {
     private void send(Content piece) {
         int length = piece.bytes().length;
         unsentBytes.addAndGet(length);
-        stream.send(piece).whenComplete((unused, fault) -> {
+        stream.send(piece).whenComplete((_, fault) -> {
             if (fault != null) {
                 hasEnded = true;
             } else if (unsentBytes.getAndAdd(-length) >= UNSENT_MAX_BYTES) {

@@ -42,7 +42,7 @@ record FieldType(JsonNode named, String path, JsonNode schema, boolean isNullabl
 
     /** The type of the rows of a list. */
     static FieldType ofRow(Class<?> record) {
-        return OF_ROWS.computeIfAbsent(record, unused -> {
+        return OF_ROWS.computeIfAbsent(record, _ -> {
             ApiSchemas schemas = new ApiSchemas();
             JsonNode reference = schemas.of(record);
             return of(schemas.named(), referredName(reference), reference);

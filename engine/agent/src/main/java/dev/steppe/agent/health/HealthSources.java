@@ -48,7 +48,7 @@ public final class HealthSources {
         SortedMap<String, List<Problem>> parts = new TreeMap<>();
         for (Source source : sources) {
             if (source.region().isEmpty() || source.region().equals(region)) {
-                parts.computeIfAbsent(source.part(), unused -> new ArrayList<>())
+                parts.computeIfAbsent(source.part(), _ -> new ArrayList<>())
                         .addAll(source.problems().get());
             }
         }

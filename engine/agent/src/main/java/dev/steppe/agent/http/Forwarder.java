@@ -162,7 +162,7 @@ public final class Forwarder {
 
     private void admit(String destination, List<Peer> peers, Request request, Terms terms, Exchange exchange) {
         Set<ForwardedRequest> share =
-                open.computeIfAbsent(new Share(destination, terms.isLasting()), unused -> new LinkedHashSet<>());
+                open.computeIfAbsent(new Share(destination, terms.isLasting()), _ -> new LinkedHashSet<>());
         if (share.size() >= (terms.isLasting() ? LASTING_MAX : BRIEF_MAX)) {
             String kind = terms.isLasting() ? "blocking queries and streams" : "requests";
             exchange.respond(Response.text(

@@ -70,7 +70,7 @@ final class HeadMeter extends ChannelInboundHandlerAdapter {
     }
 
     private static void close(ChannelHandlerContext context) {
-        var unused = context.close();
+        var _ = context.close();
     }
 
     /** Counts up to the empty line that ends the head. */
@@ -91,7 +91,7 @@ final class HeadMeter extends ChannelInboundHandlerAdapter {
     private static void refuse(ChannelHandlerContext context) {
         String response = "HTTP/1.1 431 Request Header Fields Too Large\r\nConnection: close\r\nContent-Length: "
                 + REFUSAL.length() + "\r\n\r\n" + REFUSAL;
-        var unused = context.writeAndFlush(Unpooled.copiedBuffer(response, StandardCharsets.US_ASCII));
+        var _ = context.writeAndFlush(Unpooled.copiedBuffer(response, StandardCharsets.US_ASCII));
         close(context);
     }
 

@@ -4,7 +4,6 @@ import dev.steppe.transport.tls.CallerVerdict;
 import dev.steppe.transport.tls.TlsCredentials;
 import dev.steppe.transport.tls.TlsMaterial;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.util.AttributeKey;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
@@ -123,7 +122,7 @@ final class PeerCertificate {
         Channel channel = channel(connection);
         channel.attr(KEY).set(this);
         watch(loops, channel::isOpen, drain, () -> {
-            ChannelFuture unused = channel.close();
+            var _ = channel.close();
         });
     }
 

@@ -88,7 +88,7 @@ final class PeerMonitor {
     }
 
     private Status status(Peer peer) {
-        Status status = statuses.computeIfAbsent(peer, unused -> new Status());
+        Status status = statuses.computeIfAbsent(peer, _ -> new Status());
         status.usedTick = tick;
         return status;
     }

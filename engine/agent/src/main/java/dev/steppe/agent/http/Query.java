@@ -32,7 +32,7 @@ public final class Query {
             if (!part.isEmpty()) {
                 int equals = part.indexOf('=');
                 String name = equals < 0 ? part : part.substring(0, equals);
-                List<String> values = parameters.computeIfAbsent(decoded(name), unused -> new ArrayList<>());
+                List<String> values = parameters.computeIfAbsent(decoded(name), _ -> new ArrayList<>());
                 if (equals >= 0) {
                     values.add(decoded(part.substring(equals + 1)));
                 }

@@ -80,6 +80,6 @@ public final class ResponseCollector implements Exchange, Stream {
 
     @Override
     public void onClosed(Runnable closed) {
-        CompletableFuture<Void> unused = response.thenRun(closed);
+        var _ = response.thenRun(closed);
     }
 }

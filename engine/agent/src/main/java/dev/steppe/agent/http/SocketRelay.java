@@ -40,7 +40,7 @@ final class SocketRelay implements SocketReceiver {
     }
 
     private void close() {
-        CompletableFuture<Void> unused = target.thenAccept(Socket::close);
+        CompletableFuture<Void> _ = target.thenAccept(Socket::close);
         ended.run();
     }
 }

@@ -150,7 +150,7 @@ final class VertxExchange implements Exchange, Stream {
         ChannelHandlerContext first =
                 ((ConnectionBase) request.connection()).channel().pipeline().firstContext();
         if (first != null) { // A connection that has closed has no handlers any more.
-            var unused = first.close();
+            var _ = first.close();
         }
     }
 

@@ -21,7 +21,7 @@ final class VertxSocket implements Socket {
     VertxSocket(WebSocket socket, Context context, SocketReceiver receiver) {
         this.socket = socket;
         this.context = context;
-        long pings = context.owner().setPeriodic(PING_MS, unused -> socket.writePing(Buffer.buffer()));
+        long pings = context.owner().setPeriodic(PING_MS, _ -> socket.writePing(Buffer.buffer()));
         socket.textMessageHandler(text -> {
             socket.pause();
             receiver.onText(text).whenComplete((taken, fault) -> context.runOnContext(now -> socket.resume()));

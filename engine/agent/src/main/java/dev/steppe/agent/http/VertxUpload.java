@@ -60,7 +60,7 @@ final class VertxUpload implements HttpServer.Upload {
         CompletableFuture<Content> part = wanted;
         wanted = null;
         if (part != null) {
-            CompletableFuture<Boolean> unused = end.handle(
+            CompletableFuture<Boolean> _ = end.handle(
                     (none, fault) -> fault == null ? part.complete(none) : part.completeExceptionally(fault));
         }
     }

@@ -175,7 +175,7 @@ public final class IdentityService implements IdentityIssuer, AutoCloseable {
     public void maintainKeys() {
         if (region.access().status().role() == RaftStatus.Role.LEADER
                 && !keyring(region.access().view()).entries().isEmpty()) {
-            submit(this::maintain, thread).whenComplete((unused, fault) -> {
+            submit(this::maintain, thread).whenComplete((_, fault) -> {
                 if (fault != null) {
                     LOG.log(System.Logger.Level.WARNING, "the signing keys were not rotated: {0}", fault.getMessage());
                 }

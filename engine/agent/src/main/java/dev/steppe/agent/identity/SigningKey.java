@@ -151,7 +151,7 @@ public record SigningKey(
 
     /** Fails if it cannot sign. */
     public void check(VariableCipher cipher) throws OperatingFault {
-        JWSSigner unused = signer(cipher);
+        var _ = signer(cipher);
     }
 
     /** Reads the region's key file. Not to be kept: that would hide the loss of the key until a restart. */

@@ -33,7 +33,7 @@ public final class PrometheusText {
     public static byte[] of(Scrape scrape) {
         Map<String, Map<Labels, Double>> byName = new TreeMap<>();
         for (Gauge gauge : scrape.gauges().toList()) {
-            byName.computeIfAbsent(gauge.name(), unused -> new TreeMap<>())
+            byName.computeIfAbsent(gauge.name(), _ -> new TreeMap<>())
                     .merge(labels(gauge.labels()), gauge.value(), Math::min);
         }
         MetricSnapshots.Builder metrics = MetricSnapshots.builder();

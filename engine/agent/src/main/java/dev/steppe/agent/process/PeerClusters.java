@@ -68,7 +68,7 @@ final class PeerClusters implements AutoCloseable {
                 .map(Map.Entry::getValue)
                 .toList();
         try {
-            boolean unused = dial(others).await(timeoutMs, TimeUnit.MILLISECONDS);
+            var _ = dial(others).await(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupt) {
             Thread.currentThread().interrupt();
             throw new OperatingFault("interrupted while looking for the other servers", interrupt);

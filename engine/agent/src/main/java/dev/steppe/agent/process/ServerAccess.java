@@ -161,7 +161,7 @@ public final class ServerAccess implements RegionAccess {
 
     @Override
     public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
-        CompletableFuture<Void> unused = server.request(request).thenAccept(onResponse);
+        var _ = server.request(request).thenAccept(onResponse);
     }
 
     @Override

@@ -97,7 +97,7 @@ public final class StartChecks {
     private void checkKeys(VariableKeys keys, AgentConfig.Server server) {
         try {
             if (server.variablesKeyFile() != null || Files.exists(keys.file())) {
-                List<String> unused = keys.ids();
+                var _ = keys.ids();
             }
         } catch (OperatingFault fault) {
             warnings.add(String.valueOf(fault.getMessage()));

@@ -119,7 +119,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
         }
         files.put(status.memberId(), CompletableFuture.completedFuture(own()));
         return CompletableFuture.allOf(files.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(unused -> {
+                .thenApply(_ -> {
                     SortedMap<Integer, KeyFile> known = new TreeMap<>();
                     files.forEach((id, file) -> known.put(id, file.join()));
                     return new KeySurvey(known);
@@ -162,7 +162,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
         return newestRows()
                 .thenCompose(this::prepareAndSurvey)
                 .thenComposeAsync(survey -> rotate(survey, secret), region.workers())
-                .thenComposeAsync(unused -> status(), region.workers());
+                .thenComposeAsync(_ -> status(), region.workers());
     }
 
     private CompletionStage<KeySurvey> prepareAndSurvey(EncryptedRows rows) {
@@ -192,7 +192,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
         }
         Collection<Integer> ids = survey.files().keySet();
         return inTurn(ids, id -> install(id, sealedKey, false, secret))
-                .thenCompose(unused -> inTurn(ids, id -> install(id, sealedKey, true, secret)));
+                .thenCompose(_ -> inTurn(ids, id -> install(id, sealedKey, true, secret)));
     }
 
     private static Optional<String> readOnly(KeySurvey survey) {
@@ -223,7 +223,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
                                     ? removeOwn(keyId, isForced)
                                     : send(id, "DELETE", uri, secret, Content.NONE));
                 }))
-                .thenComposeAsync(unused -> status(), region.workers());
+                .thenComposeAsync(_ -> status(), region.workers());
     }
 
     private static void requireRemovable(String keyId, KeySurvey all, KeySurvey holders, boolean isForced) {
@@ -255,7 +255,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
         for (int id : memberIds) {
             done = done.thenCompose(before -> CompletableFuture.completedFuture(id)
                     .thenComposeAsync(step::apply, region.workers())
-                    .handle((unused, fault) -> {
+                    .handle((_, fault) -> {
                         if (fault == null) {
                             return null;
                         }

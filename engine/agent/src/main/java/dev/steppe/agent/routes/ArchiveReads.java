@@ -99,7 +99,7 @@ final class ArchiveReads {
         CompletableFuture<Found> result = new CompletableFuture<>();
         AtomicInteger openCount = new AtomicInteger(servers.size());
         for (Destination server : servers) {
-            CompletionStage<?> unused = call.regions()
+            CompletionStage<?> _ = call.regions()
                     .send(server, "GET", uri, call.caller().secret(), Content.NONE)
                     .whenComplete((response, fault) -> {
                         Found.Body body = fault == null ? bodyOf(response) : null;

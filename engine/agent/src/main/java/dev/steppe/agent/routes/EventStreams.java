@@ -69,10 +69,10 @@ public final class EventStreams {
             if (recorder != null) {
                 recorder.runOn(recording);
                 ObjIntConsumer<Runnable> timer = (task, delayMs) -> {
-                    ScheduledFuture<?> unused = publishing.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+                    var _ = publishing.schedule(task, delayMs, TimeUnit.MILLISECONDS);
                 };
                 publisher = new EventPublisher(recorder, publishing, timer, event -> Responses.jsonBytes(event, false));
-                ScheduledFuture<?> unused = publishing.scheduleWithFixedDelay(
+                ScheduledFuture<?> _ = publishing.scheduleWithFixedDelay(
                         publisher::sendHeartbeats, HEARTBEAT_SECONDS, HEARTBEAT_SECONDS, TimeUnit.SECONDS);
             }
             byRegion.put(name, new EventStreams(publisher));
@@ -95,7 +95,7 @@ public final class EventStreams {
             if (named(topic).isEmpty()) {
                 throw new RequestRefused(BAD_REQUEST, "there are no events of topic " + topic);
             }
-            topics.computeIfAbsent(topic, unused -> new ArrayList<>()).add(colon < 0 ? "*" : text.substring(colon + 1));
+            topics.computeIfAbsent(topic, _ -> new ArrayList<>()).add(colon < 0 ? "*" : text.substring(colon + 1));
         }
         if (topics.isEmpty()) {
             topics.put("*", List.of("*"));
@@ -112,7 +112,7 @@ public final class EventStreams {
         Map<Topic, Set<String>> keys = new EnumMap<>(Topic.class);
         topics(call).forEach((name, wanted) -> {
             for (Topic topic : named(name)) {
-                keys.computeIfAbsent(topic, unused -> new HashSet<>()).addAll(wanted);
+                keys.computeIfAbsent(topic, _ -> new HashSet<>()).addAll(wanted);
             }
         });
         long index = call.query().index();

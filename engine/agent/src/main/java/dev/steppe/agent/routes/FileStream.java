@@ -10,7 +10,6 @@ import dev.steppe.agent.object.LogFrame;
 import dev.steppe.client.TaskLog;
 import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +162,7 @@ final class FileStream implements Runnable {
             if (pauseCount % PAUSES_MAX == 0 && !isPlain) {
                 stream.write(Content.of("{}"));
             }
-            ScheduledFuture<?> unused = executor.schedule(this, FOLLOW_MS, TimeUnit.MILLISECONDS);
+            var _ = executor.schedule(this, FOLLOW_MS, TimeUnit.MILLISECONDS);
         } else {
             stream.end();
         }

@@ -53,7 +53,7 @@ final class HealthRoute {
             if (access.isServer()) {
                 WriteWatch watch = new WriteWatch();
                 watches.put(name, watch);
-                ScheduledFuture<?> unused = executor.scheduleWithFixedDelay(
+                ScheduledFuture<?> _ = executor.scheduleWithFixedDelay(
                         () -> watch.observe(
                                 access.status().indexes(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime())),
                         0,

@@ -26,7 +26,7 @@ public final class IdentityServices implements AutoCloseable {
                 byRegion.put(region.name(), service);
                 region.access().issueIdentities(service);
                 long periodMs = config.gcIntervalMs();
-                ScheduledFuture<?> unused =
+                ScheduledFuture<?> _ =
                         timer.scheduleWithFixedDelay(service::maintainKeys, periodMs, periodMs, TimeUnit.MILLISECONDS);
             }
         }

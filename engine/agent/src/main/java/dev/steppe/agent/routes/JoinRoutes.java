@@ -98,7 +98,7 @@ final class JoinRoutes {
             throw new RequestRefused(BAD_REQUEST, "missing node to force leave: name a region, or server-ID.REGION");
         }
         // Only validated: a member that leaves is never listed as left, so every request prunes.
-        boolean unused = call.query().flag("prune");
+        var _ = call.query().flag("prune");
         Region own = call.region();
         String region = node.substring(node.lastIndexOf('.') + 1);
         if (!region.equals(node)) {

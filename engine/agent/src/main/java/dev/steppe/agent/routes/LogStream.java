@@ -5,7 +5,6 @@ import dev.steppe.agent.http.HttpServer;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -90,7 +89,7 @@ final class LogStream implements Runnable {
 
     private void again() {
         try {
-            ScheduledFuture<?> unused = executor.schedule(this, PAUSE_MS, TimeUnit.MILLISECONDS);
+            var _ = executor.schedule(this, PAUSE_MS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
             stream.end();
         }

@@ -86,7 +86,7 @@ public final class MetricsRoute {
             return CompletableFuture.completedFuture(written(scrape, isText, call));
         }
         addRows(scrape, call);
-        return addClients(scrape, call).thenApply(unused -> written(scrape, isText, call));
+        return addClients(scrape, call).thenApply(_ -> written(scrape, isText, call));
     }
 
     /** The metrics whose cost does not depend on the size of the region. */

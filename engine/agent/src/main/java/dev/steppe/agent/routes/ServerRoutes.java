@@ -115,7 +115,7 @@ final class ServerRoutes {
         return servers(call.region()).stream()
                 .filter(server -> server.memberId() == leaderId)
                 .findFirst()
-                .filter(unused -> call.region().barrier().knowsLeader())
+                .filter(_ -> call.region().barrier().knowsLeader())
                 .map(ServerRoutes::address)
                 .orElseThrow(Region::noLeader);
     }

@@ -44,7 +44,7 @@ final class ServiceInRegions {
                 .toList();
         return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
                 .thenApplyAsync(
-                        unused -> {
+                        _ -> {
                             List<Result> results = pending.stream()
                                     .map(CompletableFuture::join)
                                     .toList();
@@ -62,8 +62,8 @@ final class ServiceInRegions {
 
     private static CompletableFuture<Result> result(String name, Call call) {
         return CompletableFuture.completedFuture(name)
-                .thenCompose(unused ->
-                        call.regions().has(name) ? local(call.regions().named(name), call) : remote(name, call))
+                .thenCompose(
+                        _ -> call.regions().has(name) ? local(call.regions().named(name), call) : remote(name, call))
                 .handle((instances, fault) -> fault == null
                         ? new Result(name, instances, "")
                         : new Result(name, List.of(), Responses.refused(fault).message()))

@@ -128,7 +128,7 @@ final class ServiceRoutes {
             if (key.name().startsWith(prefix) && call.rights().allowsServices(key.namespace())) {
                 List<String> tags = filter.isBlank() ? service.tags() : tags(service, isSelected);
                 if (tags != null) {
-                    stubs.computeIfAbsent(key.namespace(), unused -> new ArrayList<>())
+                    stubs.computeIfAbsent(key.namespace(), _ -> new ArrayList<>())
                             .add(new ApiService.Stub(key.name(), tags));
                 }
             }
@@ -239,7 +239,7 @@ final class ServiceRoutes {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         return lastDeletion
                 .getAndSet(ended)
-                .thenCompose(unused -> delete(call, DELETE_ATTEMPTS))
+                .thenCompose(_ -> delete(call, DELETE_ATTEMPTS))
                 .whenComplete((written, fault) -> ended.complete(true));
     }
 

@@ -63,7 +63,7 @@ final class VolumeDirectories {
                                 "ends the use of a directory of this node; for servers",
                                 ApiVolume.Directory.class,
                                 call -> remove(client(call), call.path("volume"))
-                                        .thenApply(unused -> written("")))
+                                        .thenApply(_ -> written("")))
                         .needs(rule(call -> Capability.HOST_VOLUME_DELETE))
                         .with("node_id"));
     }

@@ -228,7 +228,7 @@ final class VolumeRoutes {
                         Equipment equipment =
                                 state.view().nodeAt(ordinal).node().equipment();
                         equipment.plugins().forEach((id, plugin) -> {
-                            int[] count = counts.computeIfAbsent(id, unused -> new int[2]);
+                            int[] count = counts.computeIfAbsent(id, _ -> new int[2]);
                             count[0] += plugin.healthy() ? 1 : 0;
                             count[1]++;
                         });
@@ -513,7 +513,7 @@ final class VolumeRoutes {
                     .thenCompose(done -> node == null || isAbandoned
                             ? CompletableFuture.completedFuture(done)
                             : removeDirectory(call, node, volume, details(detailsRow(volume, state)))
-                                    .thenApply(unused -> done))
+                                    .thenApply(_ -> done))
                     .thenApply(done -> new Written(done.index(), new ApiVolume.Deleted(done.index())));
         };
     }
@@ -524,7 +524,7 @@ final class VolumeRoutes {
     private static CompletionStage<Void> removeDirectory(
             Call call, NodeRow node, Volume volume, VolumeDetails details) {
         return VolumeDirectories.remove(call, node, volume.id())
-                .exceptionallyCompose(fault -> put(call.region(), volume, details)
-                        .thenCompose(unused -> CompletableFuture.failedStage(fault)));
+                .exceptionallyCompose(fault ->
+                        put(call.region(), volume, details).thenCompose(_ -> CompletableFuture.failedStage(fault)));
     }
 }

@@ -5,6 +5,7 @@ import dev.steppe.agent.http.Query;
 import dev.steppe.agent.state.Found;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -41,10 +42,10 @@ public record Listing<T>(
 
     Found.Body write(Stream<T> rows, Query query, long pageMaxBytes) {
         String from = query.text("next_token");
-        int direction = query.flag("reverse") ? -1 : 1;
-        Stream<T> ordered = direction < 0 ? reversed(rows) : rows;
-        Predicate<T> isPassed =
-                item -> !from.isEmpty() && direction * place.apply(item).compareTo(from) < 0;
+        boolean isReversed = query.flag("reverse");
+        Stream<T> ordered = isReversed ? reversed(rows) : rows;
+        Comparator<String> order = isReversed ? Comparator.reverseOrder() : Comparator.naturalOrder();
+        Predicate<T> isPassed = item -> !from.isEmpty() && order.compare(place.apply(item), from) < 0;
         return writeFromToken(ordered.filter(isPassed.negate()), query, pageMaxBytes);
     }
 

@@ -51,7 +51,7 @@ final class LongList {
                 return null;
             });
         } catch (RuntimeException fault) {
-            var unused = Responses.refused(fault); // Logs what is no refusal.
+            var _ = Responses.refused(fault); // Logs what is no refusal.
             fail(stream);
         }
         return ended;

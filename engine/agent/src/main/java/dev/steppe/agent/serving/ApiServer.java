@@ -169,7 +169,7 @@ public final class ApiServer implements AutoCloseable {
                 repeat(new ArchivingServers(region)::publish, ServerAddresses.PERIOD_SECONDS);
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
                 watchKeys(region, wallClock);
-                ScheduledFuture<?> unused = feeds.scheduleWithFixedDelay(
+                ScheduledFuture<?> _ = feeds.scheduleWithFixedDelay(
                         () -> checkCurrent(region), 0, ReadBarrier.TICK_MS, TimeUnit.MILLISECONDS);
             }
         }
@@ -187,14 +187,13 @@ public final class ApiServer implements AutoCloseable {
     }
 
     private void repeat(Runnable task, long periodSeconds) {
-        ScheduledFuture<?> unused = feeds.scheduleWithFixedDelay(task, 0, periodSeconds, TimeUnit.SECONDS);
+        var _ = feeds.scheduleWithFixedDelay(task, 0, periodSeconds, TimeUnit.SECONDS);
     }
 
     private void watchKeys(Region region, LongSupplier wallClock) {
         KeyWatch watch = new KeyWatch(new KeyFiles(region, regions, wallClock));
         health.addOfServer(region.name(), "keys", watch::problems);
-        ScheduledFuture<?> unused =
-                keys.scheduleWithFixedDelay(watch::check, 0, KeyWatch.PERIOD_MS, TimeUnit.MILLISECONDS);
+        ScheduledFuture<?> _ = keys.scheduleWithFixedDelay(watch::check, 0, KeyWatch.PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
     private static void checkCurrent(Region region) {
@@ -242,7 +241,7 @@ public final class ApiServer implements AutoCloseable {
     /** Serves {@code region} on a new Unix socket, without TLS, until this is closed. */
     public void listen(String region, Path socket) throws IOException {
         Region own = regions.named(region);
-        TaskApi.Listener unused = VertxHttpServer.listen(
+        TaskApi.Listener _ = VertxHttpServer.listen(
                 loops,
                 socket,
                 JobRequest.BODY_MAX_BYTES,
@@ -467,11 +466,7 @@ public final class ApiServer implements AutoCloseable {
 
     private void lookUpToken(Routed routed, Exchange exchange) {
         CompletionStage<Void> lookUp = tokens.lookUp(routed.route(), routed.call(), routed.request());
-        after(
-                lookUp == null ? null : lookUp.thenApply(unused -> routed.readIndex()),
-                routed,
-                exchange,
-                this::admitOrRetry);
+        after(lookUp == null ? null : lookUp.thenApply(_ -> routed.readIndex()), routed, exchange, this::admitOrRetry);
     }
 
     /** A refusal that is thrown here precedes any proposal, so the request can be served again. */

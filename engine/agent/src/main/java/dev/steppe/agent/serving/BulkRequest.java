@@ -74,7 +74,7 @@ final class BulkRequest {
         }
         List<Part> parts = bodies.stream().map(Part::new).toList();
         return serveFrom(0, parts)
-                .thenApply(unused -> combined(parts.stream()
+                .thenApply(_ -> combined(parts.stream()
                         .map(part ->
                                 part.collector.response().toCompletableFuture().join())
                         .toList()));
@@ -84,7 +84,7 @@ final class BulkRequest {
         Map<String, List<Integer>> positions = new LinkedHashMap<>();
         for (int i = 0; i < steps.size(); i++) {
             positions
-                    .computeIfAbsent(steps.get(i).region(), unused -> new ArrayList<>())
+                    .computeIfAbsent(steps.get(i).region(), _ -> new ArrayList<>())
                     .add(i);
         }
         Response[] responses = new Response[steps.size()];
@@ -93,7 +93,7 @@ final class BulkRequest {
             List<Integer> own = region.getValue();
             StepSender stepSender = new StepSender(
                     own.stream().map(bodies::get).toList(), !call.regions().has(region.getKey()));
-            served = served.thenCompose(unused -> JointSubmission.submit(
+            served = served.thenCompose(_ -> JointSubmission.submit(
                             own.stream().map(at -> steps.get(at).step()).toList(), stepSender))
                     .thenAccept(received -> {
                         for (int i = 0; i < own.size(); i++) {
@@ -101,7 +101,7 @@ final class BulkRequest {
                         }
                     });
         }
-        return served.thenApply(unused -> combined(List.of(responses)));
+        return served.thenApply(_ -> combined(List.of(responses)));
     }
 
     /** Sends the jobs of one region. */
@@ -159,12 +159,11 @@ final class BulkRequest {
                 parts.subList(first, end).stream().map(Part::serve).toArray(CompletableFuture<?>[]::new));
         return end == parts.size()
                 ? served
-                : served.thenComposeAsync(unused -> serveFrom(end, parts), executor)
-                        .exceptionally(fault -> {
-                            parts.forEach(part ->
-                                    part.respond(Responses.refusal(fault))); // No effect on those with a response.
-                            return null;
-                        });
+                : served.thenComposeAsync(_ -> serveFrom(end, parts), executor).exceptionally(fault -> {
+                    parts.forEach(
+                            part -> part.respond(Responses.refusal(fault))); // No effect on those with a response.
+                    return null;
+                });
     }
 
     /** The result of a job is a JSON text already. */

@@ -70,7 +70,7 @@ final class ClientTokens implements TokenResolver {
 
     @Override
     public CompletionStage<Boolean> authenticate(String secret) {
-        return request(secret).thenApply(unused -> known(secret).status() == Rights.Status.VALID);
+        return request(secret).thenApply(_ -> known(secret).status() == Rights.Status.VALID);
     }
 
     private CompletionStage<Void> request(String secret) {
@@ -105,7 +105,7 @@ final class ClientTokens implements TokenResolver {
     @Override
     public void refresh(String secret) {
         if (isEnforced()) {
-            CompletableFuture<Boolean> unused = remote.refresh(hash(secret));
+            var _ = remote.refresh(hash(secret));
         }
     }
 

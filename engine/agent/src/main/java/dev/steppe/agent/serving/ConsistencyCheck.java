@@ -48,7 +48,7 @@ final class ConsistencyCheck {
     @Nullable
     CompletionStage<ReadIndex> onRefusal(Route route, Call call, ReadIndex readIndex, RequestRefused refused) {
         if (Region.isNoLeader(refused) && !route.isChange()) {
-            return awaitLeader(call.region()).thenApply(unused -> readIndex);
+            return awaitLeader(call.region()).thenApply(_ -> readIndex);
         }
         Consistency consistency = Consistency.of(route, call);
         boolean isDoubtful = consistency == Consistency.DECIDED_BY_LEADER
@@ -81,7 +81,7 @@ final class ConsistencyCheck {
         }
         return region.access().isReady()
                 ? pass(region, region.barrier()::refusal)
-                : awaitLeader(region).thenCompose(unused -> passIfLed(region, region.barrier()::refusal));
+                : awaitLeader(region).thenCompose(_ -> passIfLed(region, region.barrier()::refusal));
     }
 
     private CompletionStage<Void> awaitLeader(Region region) {

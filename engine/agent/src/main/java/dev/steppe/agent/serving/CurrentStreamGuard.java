@@ -31,7 +31,7 @@ final class CurrentStreamGuard extends DelegatingExchange {
 
     @Override
     public void onClosed(Runnable action) {
-        CompletableFuture<Void> unused = closed.thenRun(action);
+        var _ = closed.thenRun(action);
     }
 
     @Override

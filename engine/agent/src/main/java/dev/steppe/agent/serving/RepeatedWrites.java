@@ -116,8 +116,7 @@ final class RepeatedWrites {
         Response stored = response.body().bytes().length <= BODY_MAX_BYTES
                 ? response
                 : Response.text(ERROR, "the request ended with status " + response.status() + "; its response is lost");
-        CompletionStage<Region.Attempt> unused =
-                region.write(Receipts.TABLE.put(codec.rowKey(), codec.encode(stored), Command.ANY_INDEX));
+        var _ = region.write(Receipts.TABLE.put(codec.rowKey(), codec.encode(stored), Command.ANY_INDEX));
         return response;
     }
 

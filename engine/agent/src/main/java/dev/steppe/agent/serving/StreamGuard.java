@@ -172,7 +172,7 @@ final class StreamGuard extends DelegatingExchange {
 
         @Override
         public void close() {
-            CompletableFuture<Void> unused = socket.thenAccept(Socket::close);
+            CompletableFuture<Void> _ = socket.thenAccept(Socket::close);
         }
 
         @Override

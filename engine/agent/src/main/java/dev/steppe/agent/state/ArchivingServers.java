@@ -41,7 +41,7 @@ public final class ArchivingServers {
             Write write = isArchiving
                     ? Tables.ARCHIVING_SERVERS.put(memberId, Opaque.NONE, Command.ANY_INDEX)
                     : Tables.ARCHIVING_SERVERS.delete(memberId, Command.ANY_INDEX);
-            CompletionStage<?> unused = region.write(write).whenComplete((written, fault) -> isWriting.set(false));
+            CompletionStage<?> _ = region.write(write).whenComplete((written, fault) -> isWriting.set(false));
         }
     }
 }

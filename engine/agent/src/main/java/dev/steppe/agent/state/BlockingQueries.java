@@ -167,8 +167,8 @@ public final class BlockingQueries {
         }
         executor.execute(() -> {
             groupsOf(query)
-                    .computeIfAbsent(query.interest, unused -> new HashMap<>())
-                    .computeIfAbsent(query.key, unused -> new Group())
+                    .computeIfAbsent(query.interest, _ -> new HashMap<>())
+                    .computeIfAbsent(query.key, _ -> new Group())
                     .add(query);
             nodeReadCount += query.interest instanceof Found.OfNode ? 1 : 0;
             if (index(query, newest.get()) > query.after) { // It changed before the read was in the list.

@@ -272,7 +272,7 @@ public final class JobConditions {
             dependent.remove(key);
             JobKey parent = old == null ? null : old.parent();
             if (parent != null) {
-                launches.computeIfPresent(parent, (unused, all) -> all.remove(old) && all.isEmpty() ? null : all);
+                launches.computeIfPresent(parent, (_, all) -> all.remove(old) && all.isEmpty() ? null : all);
                 parents.add(parent);
             }
         }
@@ -292,7 +292,7 @@ public final class JobConditions {
             }
             JobKey parent = entry.parent();
             if (parent != null) {
-                launches.computeIfAbsent(parent, unused -> new TreeSet<>(NEWEST_FIRST))
+                launches.computeIfAbsent(parent, _ -> new TreeSet<>(NEWEST_FIRST))
                         .add(entry);
                 parents.add(parent);
             }

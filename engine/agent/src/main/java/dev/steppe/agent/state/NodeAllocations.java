@@ -49,7 +49,7 @@ final class NodeAllocations {
                 .first(at -> rows.allocationCursorAt(at).createIndex() > index);
         for (int at = first; at != StateContent.NONE; at = rows.allocationFrom(at + 1)) {
             AllocationCursor row = rows.allocationCursorAt(at);
-            byNode.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>()).add(row.id());
+            byNode.computeIfAbsent(row.nodeId(), _ -> new ArrayList<>()).add(row.id());
             idCount++;
             visitedCount++;
         }

@@ -155,7 +155,7 @@ public final class ReadBarrier {
             open = inFlight;
         }
         if (open == null) {
-            CompletionStage<Boolean> unused = join();
+            var _ = join();
         } else if (tick >= open.deadlineTick) {
             finish(open, false);
         } else if (open.term != access.status().term()) {
@@ -179,7 +179,7 @@ public final class ReadBarrier {
         }
         access.request(GatewayMessage.Read::new, response -> {
             if (response instanceof GatewayMessage.Accepted accepted) {
-                CompletableFuture<Void> unused = feed.reached(accepted.index()).thenRun(onReached);
+                var _ = feed.reached(accepted.index()).thenRun(onReached);
             } else {
                 confirmation.term = -1;
             }

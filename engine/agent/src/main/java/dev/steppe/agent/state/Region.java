@@ -156,12 +156,12 @@ public record Region(
             return propose(new Command.WithKeyValues(command, new Command.WriteKeyValues(List.of(row))));
         }
         if (row.kind() == Command.WriteKeyValues.Kind.PUT) {
-            return write(row).thenCompose(unused -> propose(command));
+            return write(row).thenCompose(_ -> propose(command));
         }
         KeyValue stored = access.view().keyValue(row.key());
         // If the owner is created again meanwhile, its new row stays.
         Write deletion = Write.delete(row.key(), stored == null ? 0 : stored.modifyIndex());
-        return propose(command).thenCompose(done -> write(deletion).thenApply(unused -> done));
+        return propose(command).thenCompose(done -> write(deletion).thenApply(_ -> done));
     }
 
     /**

@@ -82,7 +82,7 @@ public final class RemoteRights {
 
     /** Requests whether the region has ACLs, until a server responds. */
     public void refreshRegion() {
-        boolean unused = servers.post(
+        boolean _ = servers.post(
                 () -> servers.request(requestId -> new GatewayMessage.ReadRights(requestId, ""), this::onRegion));
     }
 

@@ -51,7 +51,7 @@ public final class ServerAddresses {
         if (isDue && isWriting.compareAndSet(false, true)) {
             Write write = Tables.SERVER_ADDRESSES.put(memberId, own, Command.ANY_INDEX);
             // The view of a server that replays its log may only lack the row so far.
-            CompletionStage<Region.Attempt> unused = region.barrier()
+            CompletionStage<Region.Attempt> _ = region.barrier()
                     .pass()
                     .thenCompose(isCurrent -> isCurrent && !of(region, memberId).equals(own)
                             ? region.write(write)

@@ -56,7 +56,7 @@ public final class ServerApiAddresses {
 
     /** If the mailbox is full, the time-out ends the look-up. */
     private void request(CompletableFuture<List<String>> result) {
-        boolean unused = servers.post(
+        boolean _ = servers.post(
                 () -> servers.request(GatewayMessage.FindApiAddresses::new, response -> accept(response, result)));
     }
 

@@ -57,7 +57,7 @@ public final class StatePoller {
     private void poll() {
         waiters.removeIf(Waiter::tryEnd);
         if (!waiters.isEmpty()) {
-            ScheduledFuture<?> unused = executor.schedule(this::poll, PERIOD_MS, TimeUnit.MILLISECONDS);
+            ScheduledFuture<?> _ = executor.schedule(this::poll, PERIOD_MS, TimeUnit.MILLISECONDS);
         }
     }
 }

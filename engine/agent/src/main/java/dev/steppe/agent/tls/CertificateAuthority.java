@@ -285,7 +285,7 @@ public final class CertificateAuthority {
         PemOutput.write(keyFile("ca-old"), issuer.own().key());
         PemOutput.write(keyFile("ca"), next.own().key());
         issuer = next;
-        boolean unused = prepareList();
+        var _ = prepareList();
     }
 
     /** Ends the trust in all authorities but the issuing one; fails while a holder needs another. */

@@ -44,7 +44,7 @@ public final class TaskVariableReader implements VariableReader {
     @Override
     public void read(Asked request, Consumer<Answer> onResponse) {
         // Reading the keys may wait for a disk.
-        CompletableFuture<Void> unused = CompletableFuture.supplyAsync(() -> response(request))
+        CompletableFuture<Void> _ = CompletableFuture.supplyAsync(() -> response(request))
                 .exceptionally(fault -> new Refused(request.requestId(), "the variables cannot be read: " + fault))
                 .thenAccept(onResponse);
     }

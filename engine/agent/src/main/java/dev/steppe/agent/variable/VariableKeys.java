@@ -145,7 +145,7 @@ public final class VariableKeys {
     /** Makes the file if it is missing and that is up to this server. */
     void prepare() throws OperatingFault {
         try {
-            boolean unused = isOwn && create(file);
+            var _ = isOwn && create(file);
         } catch (IOException fault) {
             throw new OperatingFault("the keys of the variables, " + file + ", cannot be made: " + fault, fault);
         }
@@ -229,7 +229,7 @@ public final class VariableKeys {
 
     /** Fails unless the file has the key {@code id}. */
     public void require(String id) throws OperatingFault {
-        Key unused = find(id);
+        var _ = find(id);
     }
 
     /** The key {@code id}. */

@@ -55,7 +55,7 @@ final class AgentFingerprint {
     /** Waits a little for the first {@link #refresh}: a restarted client should not announce that Consul is gone. */
     void awaitFirst() {
         try {
-            boolean unused = first.await(FIRST_MAX_MS, TimeUnit.MILLISECONDS);
+            var _ = first.await(FIRST_MAX_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -93,7 +93,7 @@ final class AgentFingerprint {
         } catch (IOException fault) {
             LOG.log(Level.WARNING, "{0} is ignored: {1}", file, fault);
         }
-        return stored;
+        return Collections.unmodifiableMap(stored);
     }
 
     private void store(Map<String, String> found) {

@@ -229,7 +229,7 @@ final class ConsulApi implements AutoCloseable {
         connections = new Connections(
                 HttpClients.create(options, QUICK_CONNECTIONS_MAX), HttpClients.create(options, BLOCKING_MAX), files);
         if (before != null) {
-            Future<?> unused = Future.join(
+            var _ = Future.join(
                     before.quick.shutdown(2 * WAIT_S, TimeUnit.SECONDS),
                     before.blocking.shutdown(2 * WAIT_S, TimeUnit.SECONDS));
         }
@@ -254,7 +254,7 @@ final class ConsulApi implements AutoCloseable {
     public synchronized void close() {
         isClosed = true;
         if (connections != null) {
-            Future<?> unused = Future.join(connections.quick.close(), connections.blocking.close());
+            var _ = Future.join(connections.quick.close(), connections.blocking.close());
         }
     }
 }

@@ -80,7 +80,7 @@ final class QueryWatch implements Provider.Watch {
     }
 
     private void send(String target, boolean isBlocking) {
-        CompletableFuture<?> unused = api.send(HttpMethod.GET, target, null, isBlocking)
+        CompletableFuture<?> _ = api.send(HttpMethod.GET, target, null, isBlocking)
                 .whenComplete((response, fault) -> {
                     if (isBlocking) {
                         blockingPermits.release();

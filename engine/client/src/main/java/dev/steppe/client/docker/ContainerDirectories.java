@@ -72,7 +72,7 @@ final class ContainerDirectories {
                 return change(file);
             }
 
-            /** The task's directory comes last, so that the next start finishes a change that was cut off. */
+            /* The task's directory comes last, so that the next start finishes a change that was cut off. */
             @Override
             public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
                     throws IOException {

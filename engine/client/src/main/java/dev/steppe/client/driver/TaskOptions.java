@@ -78,7 +78,7 @@ public final class TaskOptions {
         for (Object item : list) {
             texts.add(scalar(name, item));
         }
-        return texts;
+        return Collections.unmodifiableList(texts);
     }
 
     /** A map of texts; empty if absent. A list of maps, as a job file with several blocks has it, counts as one map. */

@@ -41,7 +41,7 @@ public final class NodeFingerprint {
 
     /** Fails if the default network of {@code stated} selects no address of this machine. */
     public static void checkNetworks(MachineConfig stated) throws IOException {
-        List<NodeNetwork> unused = HostNetworks.of(stated.networks(), InterfaceAddress.ofThisMachine());
+        var _ = HostNetworks.of(stated.networks(), InterfaceAddress.ofThisMachine());
     }
 
     /** Describes the machine whose files are below {@code root}, with another program that lists GPUs. */

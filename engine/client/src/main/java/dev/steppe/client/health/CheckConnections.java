@@ -53,7 +53,7 @@ final class CheckConnections {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             throw cause instanceof IOException fault ? fault : new IOException(cause.getMessage(), cause);
         } finally {
-            Future<Void> unused = client.close();
+            var _ = client.close();
         }
     }
 }

@@ -104,8 +104,7 @@ final class FoundServers {
     private void resumeDialling() {
         listeners.forEach((address, listener) -> diallings.computeIfAbsent(
                 address,
-                unused ->
-                        transport.dialPatiently(address, PeerPolicy.sameRegionServers(), new UnknownServer(listener))));
+                _ -> transport.dialPatiently(address, PeerPolicy.sameRegionServers(), new UnknownServer(listener))));
     }
 
     /** The server that takes all requests; -1 if no proxy leads to the leader. */

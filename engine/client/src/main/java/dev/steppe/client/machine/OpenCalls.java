@@ -20,7 +20,7 @@ public final class OpenCalls {
         CompletableFuture<T> result = call.toCompletableFuture();
         Object key = new Object();
         if (add(key, result)) {
-            CompletionStage<T> unused = result.whenComplete((value, fault) -> remove(key));
+            CompletionStage<T> _ = result.whenComplete((value, fault) -> remove(key));
         } else {
             fail(result);
         }

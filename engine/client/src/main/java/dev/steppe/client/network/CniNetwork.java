@@ -26,23 +26,20 @@ record CniNetwork(String name, String version, List<JsonNode> plugins) {
     /** The chain that the plugin {@code firewall} consults before its own rules. */
     static final String ADMIN_CHAIN = "STEPPE-ADMIN";
 
-    /** Leases are shared by all clients of a machine that use the bridge, and end with a reboot as namespaces do. */
-    private static final String BRIDGE_PLUGINS = """
-            [{"type": "bridge", "bridge": "%s", "isGateway": true, "forceAddress": true, "ipMasq": true,
-              "hairpinMode": %s, "ipam": {"type": "host-local", "dataDir": "/run/cni",
-                "ranges": [[{"subnet": "%s"}]], "routes": [{"dst": "0.0.0.0/0"}]}},
-             {"type": "firewall", "backend": "iptables", "iptablesAdminChainName": "%s"},
-             {"type": "portmap", "capabilities": {"portMappings": true}, "snat": true}]
-            """;
-
     CniNetwork {
         plugins = List.copyOf(plugins);
     }
 
     /** The network of the mode {@code bridge}. */
     static CniNetwork bridge(NetworkConfig config) throws IOException {
-        String plugins =
-                BRIDGE_PLUGINS.formatted(config.bridgeName(), config.isHairpin(), config.bridgeSubnet(), ADMIN_CHAIN);
+        // Leases are shared by all clients of a machine that use the bridge, and end with a reboot as namespaces do.
+        String plugins = """
+                [{"type": "bridge", "bridge": "%s", "isGateway": true, "forceAddress": true, "ipMasq": true,
+                  "hairpinMode": %s, "ipam": {"type": "host-local", "dataDir": "/run/cni",
+                    "ranges": [[{"subnet": "%s"}]], "routes": [{"dst": "0.0.0.0/0"}]}},
+                 {"type": "firewall", "backend": "iptables", "iptablesAdminChainName": "%s"},
+                 {"type": "portmap", "capabilities": {"portMappings": true}, "snat": true}]
+                """.formatted(config.bridgeName(), config.isHairpin(), config.bridgeSubnet(), ADMIN_CHAIN);
         return new CniNetwork(config.bridgeName(), "0.4.0", items(Jackson.MAPPER.readTree(plugins)));
     }
 

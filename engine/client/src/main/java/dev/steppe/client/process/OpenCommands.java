@@ -32,7 +32,7 @@ final class OpenCommands {
         } catch (IOException | IllegalArgumentException e) {
             LOG.log(Level.DEBUG, "a command has ended already, or cannot be recorded", e);
         }
-        CompletableFuture<Void> unused = command.onExit().thenRun(() -> delete(file));
+        CompletableFuture<Void> _ = command.onExit().thenRun(() -> delete(file));
     }
 
     /** Kills the commands of earlier clients, with the processes that they have started. */

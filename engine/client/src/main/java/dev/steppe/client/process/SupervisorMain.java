@@ -91,7 +91,7 @@ final class SupervisorMain {
                         ConfinedDirectory.class,
                         EscapingPathException.class)
                 .forEach(type -> {
-                    Class<?>[] unused = type.getNestMembers();
+                    var _ = type.getNestMembers();
                 });
     }
 

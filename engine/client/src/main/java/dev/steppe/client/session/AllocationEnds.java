@@ -43,7 +43,7 @@ final class AllocationEnds {
 
     /** The client reports nothing about an allocation whose spec it never got, or whose record it has lost. */
     void reportIfForgotten(ClientRuntime client, AllocationId id) {
-        CompletionStage<Void> unused = client.allocations().thenAccept(knownIds -> {
+        CompletionStage<Void> _ = client.allocations().thenAccept(knownIds -> {
             if (!knownIds.contains(id)) {
                 changes.putIfAbsent(id, AllocationReports.forgotten(id));
             }

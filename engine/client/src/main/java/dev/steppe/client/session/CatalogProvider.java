@@ -170,14 +170,12 @@ final class CatalogProvider implements Provider {
     }
 
     private void onResponse(Answer response) {
-        if (response instanceof GatewayMessage.ChangedServices changed) {
-            changed.changed().forEach(this::onListing);
-        } else if (response instanceof GatewayMessage.Refused refused) {
-            fail("the servers refuse to list services: " + refused.sentence(), REFUSED_MS);
-        } else if (response instanceof GatewayMessage.Busy) {
-            fail("no server lists services at the moment", RETRY_MS);
-        } else {
-            dueMs = clockMs.getAsLong() + RETRY_MS;
+        switch (response) {
+            case GatewayMessage.ChangedServices changed -> changed.changed().forEach(this::onListing);
+            case GatewayMessage.Refused refused ->
+                fail("the servers refuse to list services: " + refused.sentence(), REFUSED_MS);
+            case GatewayMessage.Busy _ -> fail("no server lists services at the moment", RETRY_MS);
+            case null, default -> dueMs = clockMs.getAsLong() + RETRY_MS;
         }
     }
 

@@ -659,6 +659,6 @@ public final class ClientSession implements Agent, ClientListener {
     }
 
     private AllocationRun run(AllocationId id) {
-        return runs.computeIfAbsent(id, unused -> new AllocationRun());
+        return runs.computeIfAbsent(id, _ -> new AllocationRun());
     }
 }

@@ -253,14 +253,12 @@ public final class TaskEnvironment {
     }
 
     private Object replacedValue(Object value) {
-        if (value instanceof String text) {
-            return unescaped(text);
-        } else if (value instanceof Map<?, ?> map) {
-            return replaced(map);
-        } else if (value instanceof List<?> list) {
-            return list.stream().map(this::replacedValue).toList();
-        }
-        return value;
+        return switch (value) {
+            case String text -> unescaped(text);
+            case Map<?, ?> map -> replaced(map);
+            case List<?> list -> list.stream().map(this::replacedValue).toList();
+            case null, default -> value;
+        };
     }
 
     private String unescaped(String text) {

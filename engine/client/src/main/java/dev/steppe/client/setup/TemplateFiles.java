@@ -127,7 +127,7 @@ public final class TemplateFiles {
             boolean isDone =
                     template.isOnce() && i < before.size() && before.get(i).missing() == null;
             if (!isDone && template.sourcePath().isEmpty()) {
-                Rendered unused = render(template, inputs);
+                var _ = render(template, inputs);
             }
             isEnvironmentKnown = !template.isEnvironment();
         }

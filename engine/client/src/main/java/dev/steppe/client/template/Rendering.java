@@ -311,17 +311,17 @@ final class Rendering {
     }
 
     private @Nullable Object computed(Expression expression) throws TemplateFault {
-        if (expression instanceof Expression.Constant constant) {
-            return constant.value();
-        } else if (expression instanceof Expression.Dot) {
-            return dot;
-        } else if (expression instanceof Expression.Variable variable) {
-            return variable.name().equals("$") ? firstDot : variable(variable.name()).content;
-        } else if (expression instanceof Expression.Member field) {
-            Object value = member(field);
-            return NO_OWNER.equals(value) ? null : value;
-        }
-        return call((Expression.Call) expression);
+        return switch (expression) {
+            case Expression.Constant constant -> constant.value();
+            case Expression.Dot _ -> dot;
+            case Expression.Variable variable ->
+                variable.name().equals("$") ? firstDot : variable(variable.name()).content;
+            case Expression.Member field -> {
+                Object value = member(field);
+                yield NO_OWNER.equals(value) ? null : value;
+            }
+            case null, default -> call((Expression.Call) expression);
+        };
     }
 
     /** A chain of fields may begin at nothing, but not lead through it. */

@@ -124,35 +124,40 @@ final class TextFormat {
         budget.spend((long) WorkBudget.VALUE_STEPS + flags.length());
         String separator = "";
         output.append(!isElement && Values.isPointer(value) ? "&" : "");
-        if (value instanceof RecordValue record) {
-            output.append(Values.isNil(record) ? "<nil>" : "{");
-            for (RecordValue.Field field : record.visibleFields()) {
-                output.append(separator).append(verb == 'v' && has('+') ? field.name() + ":" : "");
-                value(verb, field.value(), true);
-                separator = " ";
+        switch (value) {
+            case RecordValue record -> {
+                output.append(Values.isNil(record) ? "<nil>" : "{");
+                for (RecordValue.Field field : record.visibleFields()) {
+                    output.append(separator).append(verb == 'v' && has('+') ? field.name() + ":" : "");
+                    value(verb, field.value(), true);
+                    separator = " ";
+                }
+                output.append(Values.isNil(record) ? "" : "}");
             }
-            output.append(Values.isNil(record) ? "" : "}");
-        } else if (value instanceof List<?> list) {
-            output.append('[');
-            for (Object element : list) {
-                output.append(separator);
-                value(verb, element, true);
-                separator = " ";
+            case List<?> list -> {
+                output.append('[');
+                for (Object element : list) {
+                    output.append(separator);
+                    value(verb, element, true);
+                    separator = " ";
+                }
+                output.append(']');
             }
-            output.append(']');
-        } else if (value instanceof Map<?, ?> map) {
-            output.append("map[");
-            for (Map.Entry<?, ?> field : map.entrySet()) {
-                output.append(separator);
-                value(verb, field.getKey(), true);
-                output.append(':');
-                value(verb, field.getValue(), true);
-                separator = " ";
+            case Map<?, ?> map -> {
+                output.append("map[");
+                for (Map.Entry<?, ?> field : map.entrySet()) {
+                    output.append(separator);
+                    value(verb, field.getKey(), true);
+                    output.append(':');
+                    value(verb, field.getValue(), true);
+                    separator = " ";
+                }
+                output.append(']');
             }
-            output.append(']');
-        } else {
-            String text = value == null && (isElement || verb == 'v') ? padded("", "<nil>") : scalar(verb, value);
-            output.append(text == null ? complaint(verb, value) : text);
+            case null, default -> {
+                String text = value == null && (isElement || verb == 'v') ? padded("", "<nil>") : scalar(verb, value);
+                output.append(text == null ? complaint(verb, value) : text);
+            }
         }
     }
 
@@ -166,18 +171,19 @@ final class TextFormat {
 
     /** Null if the verb does not suit the value. */
     private @Nullable String scalar(char verb, @Nullable Object value) {
-        if (value instanceof JsonNumber number && "vsqxX".indexOf(verb) < 0) {
-            return scalar(
-                    verb,
-                    "eEfFgG".indexOf(verb) < 0 ? number.value() : number.value().doubleValue());
-        } else if (value instanceof Long number) {
-            return whole(verb, number);
-        } else if (value instanceof Double number) {
-            return floating(verb, number);
-        } else if (value instanceof Boolean) {
-            return verb == 't' || verb == 'v' ? padded("", value.toString()) : null;
-        }
-        return value == null ? null : string(verb, value.toString());
+        return switch (value) {
+            case JsonNumber number
+            when "vsqxX".indexOf(verb) < 0 ->
+                scalar(
+                        verb,
+                        "eEfFgG".indexOf(verb) < 0
+                                ? number.value()
+                                : number.value().doubleValue());
+            case Long number -> whole(verb, number);
+            case Double number -> floating(verb, number);
+            case Boolean _ -> verb == 't' || verb == 'v' ? padded("", value.toString()) : null;
+            case null, default -> value == null ? null : string(verb, value.toString());
+        };
     }
 
     private @Nullable String string(char verb, String whole) {

@@ -23,18 +23,14 @@ final class Values {
 
     /** Whether it is not empty. */
     static boolean isTrue(@Nullable Object value) {
-        if (value instanceof Boolean flag) {
-            return flag;
-        } else if (value instanceof Number number) {
-            return number.doubleValue() != 0;
-        } else if (value instanceof String text) {
-            return !text.isEmpty();
-        } else if (value instanceof List<?> list) {
-            return !list.isEmpty();
-        } else if (value instanceof Items.Item item) {
-            return !item.value().isEmpty();
-        }
-        return value instanceof Map<?, ?> map ? !map.isEmpty() : value != null;
+        return switch (value) {
+            case Boolean flag -> flag;
+            case Number number -> number.doubleValue() != 0;
+            case String text -> !text.isEmpty();
+            case List<?> list -> !list.isEmpty();
+            case Items.Item item -> !item.value().isEmpty();
+            case null, default -> value instanceof Map<?, ?> map ? !map.isEmpty() : value != null;
+        };
     }
 
     /** Whether JSON has {@code null} for it. */
@@ -67,34 +63,37 @@ final class Values {
 
     private static MeteredText print(@Nullable Object value, MeteredText text, WorkBudget budget) {
         String separator = "";
-        if (value instanceof RecordValue record) {
-            if (isNil(record)) {
-                return text.append("<nil>");
+        return switch (value) {
+            case RecordValue record -> {
+                if (isNil(record)) {
+                    yield text.append("<nil>");
+                }
+                text.append('{');
+                for (RecordValue.Field field : record.visibleFields()) {
+                    print(field.value(), text.append(separator), budget);
+                    separator = " ";
+                }
+                yield text.append('}');
             }
-            text.append('{');
-            for (RecordValue.Field field : record.visibleFields()) {
-                print(field.value(), text.append(separator), budget);
-                separator = " ";
+            case List<?> list -> {
+                text.append('[');
+                for (Object element : list) {
+                    print(element, text.append(separator), budget);
+                    separator = " ";
+                }
+                yield text.append(']');
             }
-            return text.append('}');
-        } else if (value instanceof List<?> list) {
-            text.append('[');
-            for (Object element : list) {
-                print(element, text.append(separator), budget);
-                separator = " ";
+            case Map<?, ?> map -> {
+                text.append("map[");
+                for (Map.Entry<?, ?> field : map.entrySet()) {
+                    print(field.getValue(), text.append(separator + field.getKey() + ":"), budget);
+                    separator = " ";
+                }
+                yield text.append(']');
             }
-            return text.append(']');
-        } else if (value instanceof Map<?, ?> map) {
-            text.append("map[");
-            for (Map.Entry<?, ?> field : map.entrySet()) {
-                print(field.getValue(), text.append(separator + field.getKey() + ":"), budget);
-                separator = " ";
-            }
-            return text.append(']');
-        } else if (value instanceof Double number) {
-            return text.append(Floats.text(number, 'g', Floats.SHORTEST, budget));
-        }
-        return text.append(value == null ? "<nil>" : value.toString());
+            case Double number -> text.append(Floats.text(number, 'g', Floats.SHORTEST, budget));
+            case null, default -> text.append(value == null ? "<nil>" : value.toString());
+        };
     }
 
     /** What {@code range} goes through: positions and elements, or names and fields. */
@@ -279,17 +278,21 @@ final class Values {
 
     /** The same with the keys converted, and the values that are neither lists, maps nor records. */
     static @Nullable Object ordered(@Nullable Object value, UnaryOperator<Object> conversion) {
-        if (value instanceof RecordValue record) {
-            return record.mapped(field -> ordered(field, conversion));
-        } else if (value instanceof Map<?, ?> map) {
-            Map<String, @Nullable Object> fields = map instanceof TypedMap typed ? typed.emptyCopy() : new TreeMap<>();
-            map.forEach((name, field) -> fields.put(conversion.apply(name).toString(), ordered(field, conversion)));
-            return fields;
-        } else if (value instanceof List<?> list && !isNil(list)) {
-            List<Object> elements = new ArrayList<>();
-            list.forEach(element -> elements.add(ordered(element, conversion)));
-            return elements;
-        }
-        return value == null ? null : conversion.apply(value);
+        return switch (value) {
+            case RecordValue record -> record.mapped(field -> ordered(field, conversion));
+            case Map<?, ?> map -> {
+                Map<String, @Nullable Object> fields =
+                        map instanceof TypedMap typed ? typed.emptyCopy() : new TreeMap<>();
+                map.forEach((name, field) -> fields.put(conversion.apply(name).toString(), ordered(field, conversion)));
+                yield fields;
+            }
+            case List<?> list
+            when !isNil(list) -> {
+                List<Object> elements = new ArrayList<>();
+                list.forEach(element -> elements.add(ordered(element, conversion)));
+                yield elements;
+            }
+            case null, default -> value == null ? null : conversion.apply(value);
+        };
     }
 }

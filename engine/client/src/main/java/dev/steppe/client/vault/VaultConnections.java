@@ -153,7 +153,7 @@ final class VaultConnections implements AutoCloseable {
             client = HttpClients.create(clientOptions(), CONNECTIONS_MAX);
             pem = files;
             if (before != null) {
-                Future<Void> unused = before.shutdown(RESPONSE_MAX_MS, TimeUnit.MILLISECONDS);
+                var _ = before.shutdown(RESPONSE_MAX_MS, TimeUnit.MILLISECONDS);
             }
         }
         hasFailed = false;
@@ -183,7 +183,7 @@ final class VaultConnections implements AutoCloseable {
     public synchronized void close() {
         isClosed = true;
         if (client != null) {
-            Future<Void> unused = client.close();
+            var _ = client.close();
         }
     }
 }

@@ -28,7 +28,7 @@ final class VaultThread implements Executor, AutoCloseable {
 
     @Override
     public void execute(Runnable action) {
-        Future<?> unused = after(0, action);
+        var _ = after(0, action);
     }
 
     Future<?> after(long delayMs, Runnable action) {

@@ -52,7 +52,7 @@ final class Comparison {
         match.pairs.forEach((name, pair) -> {
             if (!config.isIgnored(name, pair.head().unit())) {
                 MetricSeries known = series.computeIfAbsent(
-                        name, unused -> new MetricSeries(name, pair.head().unit(), measure, config.rules()));
+                        name, _ -> new MetricSeries(name, pair.head().unit(), measure, config.rules()));
                 // Timed forks repeat the counters of the benchmark itself.
                 if (known.measure() == measure) {
                     known.add(round, new RatioInterval.Pair(pair.base(), pair.head(), isDisturbed));

@@ -3,6 +3,7 @@ package dev.steppe.gate.compare;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -227,7 +228,7 @@ public final class GateRun {
         if (!set.added().isEmpty()) {
             notes.add("only the head build has " + GateText.some(set.added()) + ", which cannot be compared");
         }
-        return notes;
+        return Collections.unmodifiableList(notes);
     }
 
     private List<String> unjudged() {

@@ -82,7 +82,7 @@ public record MetricRules(
         String ruled = ruledAs(name).toString();
         return thresholds.entrySet().stream()
                 .filter(entry -> NamePattern.matches(entry.getKey(), ruled))
-                .max(Comparator.comparing(entry -> entry.getKey().length()))
+                .max(Comparator.comparingInt(entry -> entry.getKey().length()))
                 .map(Map.Entry::getValue)
                 .orElse(defaultThreshold(name, unit));
     }

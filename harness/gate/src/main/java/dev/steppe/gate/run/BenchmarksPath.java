@@ -8,6 +8,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -52,7 +53,7 @@ public record BenchmarksPath(String text, String mainClass, List<String> flags, 
                 elements.add(path);
             }
         }
-        return elements;
+        return Collections.unmodifiableList(elements);
     }
 
     /** Looks into {@code elements}, which exist; starts nothing. */

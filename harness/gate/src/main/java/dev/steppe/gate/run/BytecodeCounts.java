@@ -52,7 +52,7 @@ record BytecodeCounts(
             iterationCounts.merge(benchmark, 1, Integer::sum);
             operationCounts.merge(benchmark, content.readLong(), Long::sum);
             MethodCounts methods =
-                    counts.computeIfAbsent(benchmark, unused -> new MethodCounts(new TreeMap<>(), new TreeMap<>()));
+                    counts.computeIfAbsent(benchmark, _ -> new MethodCounts(new TreeMap<>(), new TreeMap<>()));
             for (int left = content.readInt(); left > 0; left--) {
                 String counter = content.readUTF();
                 double count = (double) content.readLong();
@@ -85,7 +85,7 @@ record BytecodeCounts(
             methods.byMethod().merge(method(counter), count, Double::sum);
         } else {
             methods.byCaller()
-                    .computeIfAbsent(method(counter.substring(0, callerAt)), unused -> new TreeMap<>())
+                    .computeIfAbsent(method(counter.substring(0, callerAt)), _ -> new TreeMap<>())
                     .merge(method(counter.substring(callerAt + 1)), count, Double::sum);
         }
     }

@@ -161,7 +161,7 @@ public final class JmhForks implements ForkRunner {
         counts.operationsPerIteration()
                 .forEach((name, operationCount) -> readings.computeIfPresent(
                         new MetricName(name, MetricName.ALLOCATED),
-                        (unused, bytes) ->
+                        (_, bytes) ->
                                 new Reading(bytes.value(), ITERATION_OFFSET_BYTES / operationCount, bytes.unit(), 1)));
         if (counts.fault().isEmpty()) {
             counted.add(benchmark);

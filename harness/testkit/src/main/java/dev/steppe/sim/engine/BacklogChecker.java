@@ -206,7 +206,7 @@ final class BacklogChecker {
         everStored.add(key);
         return tasks.computeIfAbsent(
                 key,
-                unused -> new StoredTask(
+                _ -> new StoredTask(
                         key, Objects.requireNonNull(submissions.get(key)), view.index(), submitted.indexOf(key)));
     }
 

@@ -55,7 +55,7 @@ final class BudgetChecker {
         for (Allocation row : rows) {
             Allocation old = entry.before().allocation(row.id());
             if (isPromised && old != null && serves(entry.before(), old) && isTaken(entry, row)) {
-                taken.computeIfAbsent(new Group(row.slot().job(), row.slot().group()), unused -> new ArrayList<>())
+                taken.computeIfAbsent(new Group(row.slot().job(), row.slot().group()), _ -> new ArrayList<>())
                         .add(row);
             }
         }

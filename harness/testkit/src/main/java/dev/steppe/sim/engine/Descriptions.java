@@ -18,29 +18,31 @@ final class Descriptions {
 
     /** Describes a row, a plan, or a collection of them. Any other subject has its own text. */
     static String describe(@Nullable Object subject) {
-        if (subject instanceof Allocation row) {
-            return "allocation " + row.slot().name() + " (" + row.id() + ") on node " + row.nodeId() + ", desired "
-                    + Findings.label(row.status().desired()) + ", "
-                    + Findings.label(row.status().client());
-        } else if (subject instanceof Evaluation row) {
-            return "evaluation " + row.id() + " of job " + row.job().id() + ", " + Findings.label(row.status());
-        } else if (subject instanceof Deployment row) {
-            return "deployment " + row.id() + " of job " + row.job().id() + ", " + Findings.label(row.status());
-        } else if (subject instanceof JobVersion job) {
-            return "job " + job.key().id() + ", version " + job.version() + (job.stopped() ? ", stopped" : "");
-        } else if (subject instanceof NodeRow row) {
-            return "node " + row.node().id() + ", " + Findings.label(row.status()) + ", "
-                    + Findings.label(row.eligibility());
-        } else if (subject instanceof Plan plan) {
-            return "the plan of evaluation " + plan.evalId() + " of job "
-                    + plan.job().id();
-        } else if (subject instanceof Collection<?> subjects) {
-            String end = subjects.size() > LISTED_MAX ? "; and " + (subjects.size() - LISTED_MAX) + " more]" : "]";
-            return subjects.stream()
-                    .limit(LISTED_MAX)
-                    .map(Descriptions::describe)
-                    .collect(Collectors.joining("; ", "[", end));
-        }
-        return String.valueOf(subject);
+        return switch (subject) {
+            case Allocation row ->
+                "allocation " + row.slot().name() + " (" + row.id() + ") on node " + row.nodeId() + ", desired "
+                        + Findings.label(row.status().desired()) + ", "
+                        + Findings.label(row.status().client());
+            case Evaluation row ->
+                "evaluation " + row.id() + " of job " + row.job().id() + ", " + Findings.label(row.status());
+            case Deployment row ->
+                "deployment " + row.id() + " of job " + row.job().id() + ", " + Findings.label(row.status());
+            case JobVersion job ->
+                "job " + job.key().id() + ", version " + job.version() + (job.stopped() ? ", stopped" : "");
+            case NodeRow row ->
+                "node " + row.node().id() + ", " + Findings.label(row.status()) + ", "
+                        + Findings.label(row.eligibility());
+            case Plan plan ->
+                "the plan of evaluation " + plan.evalId() + " of job "
+                        + plan.job().id();
+            case Collection<?> subjects -> {
+                String end = subjects.size() > LISTED_MAX ? "; and " + (subjects.size() - LISTED_MAX) + " more]" : "]";
+                yield subjects.stream()
+                        .limit(LISTED_MAX)
+                        .map(Descriptions::describe)
+                        .collect(Collectors.joining("; ", "[", end));
+            }
+            case null, default -> String.valueOf(subject);
+        };
     }
 }

@@ -19,7 +19,6 @@ import dev.steppe.planner.PlannerConfig;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.Member;
-import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RoleListener;
 import dev.steppe.raft.api.machine.StateMachine;
@@ -208,7 +207,7 @@ final class EngineServer implements ServerProgram.ServerProcess {
     }
 
     void transferLeadership(int targetId) {
-        ProposeVerdict unused = node.transferLeadership(targetId, new ChangeListener() {
+        var _ = node.transferLeadership(targetId, new ChangeListener() {
             @Override
             public void onDone() {}
 

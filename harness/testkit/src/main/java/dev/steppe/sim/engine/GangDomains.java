@@ -37,7 +37,7 @@ final class GangDomains {
     static SortedMap<String, BitSet> of(Job job, StateView view) {
         SortedMap<String, BitSet> domains = new TreeMap<>();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            domains.computeIfAbsent(valueOn(view.nodeAt(ordinal).node(), job), unused -> new BitSet())
+            domains.computeIfAbsent(valueOn(view.nodeAt(ordinal).node(), job), _ -> new BitSet())
                     .set(ordinal);
         }
         domains.remove("");

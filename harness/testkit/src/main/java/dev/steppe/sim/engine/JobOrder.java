@@ -204,7 +204,7 @@ final class JobOrder {
     private BitSet nodesOf(JobVersion job) {
         return admitted.computeIfAbsent(
                 List.of(job.key(), job.indexes().createIndex(), job.version()),
-                unused -> IntStream.range(0, view.nodeCount())
+                _ -> IntStream.range(0, view.nodeCount())
                         .filter(ordinal -> admits(view.nodeAt(ordinal).node(), job))
                         .collect(BitSet::new, BitSet::set, BitSet::or));
     }

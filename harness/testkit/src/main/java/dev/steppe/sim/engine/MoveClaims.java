@@ -47,7 +47,7 @@ final class MoveClaims {
     private void add(StoredMove move, Allocation row, TaskGroup group) {
         Phase phase = move.phase();
         if (phase == Phase.STARTING || phase == Phase.DONE) {
-            freed.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>()).add(group);
+            freed.computeIfAbsent(row.nodeId(), _ -> new ArrayList<>()).add(group);
         }
         JobKey owner = move.terms().roomFor();
         boolean isKept = phase == Phase.DONE && owner != null && !isPlaced(owner, move.requestIndex());
@@ -59,11 +59,10 @@ final class MoveClaims {
         priorities.merge(row.nodeId(), priority, Math::max);
         priorities.merge(move.toNodeId(), priorityOf(row.slot().job()), Math::max);
         if (phase == Phase.WAITING || phase.isPlacing()) {
-            arriving.computeIfAbsent(move.toNodeId(), unused -> new ArrayList<>())
-                    .add(group);
+            arriving.computeIfAbsent(move.toNodeId(), _ -> new ArrayList<>()).add(group);
         }
         if (owner != null) {
-            owners.computeIfAbsent(row.nodeId(), unused -> new HashSet<>()).add(owner);
+            owners.computeIfAbsent(row.nodeId(), _ -> new HashSet<>()).add(owner);
         }
     }
 

@@ -152,7 +152,7 @@ final class PastUseBounds {
                 course.add(last.changedTo(present, view.logTimeMs(), lagMs));
                 if (isByAllocations) {
                     changesMs
-                            .computeIfAbsent(key.namespace, unused -> new TreeSet<>())
+                            .computeIfAbsent(key.namespace, _ -> new TreeSet<>())
                             .add(view.logTimeMs());
                 }
             }
@@ -183,8 +183,7 @@ final class PastUseBounds {
     }
 
     private List<Point> courseOf(Key key) {
-        return courses.computeIfAbsent(
-                key, unused -> new ArrayList<>(List.of(new Point(0, halfLifeMs, 0, Range.ZERO))));
+        return courses.computeIfAbsent(key, _ -> new ArrayList<>(List.of(new Point(0, halfLifeMs, 0, Range.ZERO))));
     }
 
     /** The largest fraction that each namespace has of the ready nodes of each pool, and of the limits. */
@@ -195,13 +194,13 @@ final class PastUseBounds {
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             NodeRow node = view.nodeAt(ordinal);
             String pool = node.node().nodePool();
-            Tally capacity = capacities.computeIfAbsent(pool, unused -> new Tally().add(limits, 1));
+            Tally capacity = capacities.computeIfAbsent(pool, _ -> new Tally().add(limits, 1));
             if (node.status() == NodeStatus.READY) {
                 capacity.addHealthy(node.node());
             }
             for (AllocationCursor row = view.liveCursorOn(ordinal); row.next(); ) {
                 Held held = row.held();
-                used.computeIfAbsent(new Key(row.job().namespace(), pool), unused -> new Tally())
+                used.computeIfAbsent(new Key(row.job().namespace(), pool), _ -> new Tally())
                         .addOfNode(row.resources(), held)
                         .addLimits(held);
             }

@@ -269,7 +269,7 @@ final class PipelineChecker {
             if (input != null && view.job(key) != null && run.sinceIndex < input.mayBeginIndex) {
                 Long current = input.sinceIndex;
                 run.attempts.removeIf(attempt -> !current.equals(attempt.inputs.get(key)));
-                run.inputs.computeIfPresent(key, (unused, met) -> met.equals(current) ? met : null);
+                run.inputs.computeIfPresent(key, (_, met) -> met.equals(current) ? met : null);
                 run.settled.clear();
                 run.mayBeginIndex = view.index();
             }

@@ -62,7 +62,7 @@ final class PipelineOperator {
     /** Sends a request once. */
     void send(LongFunction<Ask> request) {
         openCount++;
-        CompletableFuture<Void> unused = nextMember().send(request).thenRun(() -> openCount--);
+        CompletableFuture<Void> _ = nextMember().send(request).thenRun(() -> openCount--);
     }
 
     void propose(Command command) {
@@ -72,7 +72,7 @@ final class PipelineOperator {
     /** Submits the whole list again until each job is accepted or refused, as the manual says. */
     void submitAll(List<Job> jobs) {
         openCount++;
-        CompletableFuture<List<EngineAnswer>> unused = JointSubmission.submit(
+        CompletableFuture<List<EngineAnswer>> _ = JointSubmission.submit(
                         jobs.stream().map(JointSubmission.Step::of).toList(), new StepSender(nextMember(), jobs))
                 .whenComplete((answers, fault) -> {
                     world.findings().check(fault == null, "W8", "a joint submission fails", fault);
@@ -92,7 +92,7 @@ final class PipelineOperator {
     void submitTasks(PipelineAction.SubmitTasks tasks) {
         openCount++;
         backlogs.submitted(tasks);
-        CompletableFuture<Void> unused = nextMember()
+        CompletableFuture<Void> _ = nextMember()
                 .send(id -> requestOf(tasks, id))
                 .thenAccept(answer -> {
                     world.write("operator", () -> "gets " + answer + " for " + tasks.names());

@@ -13,7 +13,7 @@ record PipelineSetup(long seed, Nature network, Swarm.Pace pace, long snapshotEv
     static final PipelineSetup CALM = of(Setup.CALM, HEARTBEATS_MS.get(1));
 
     PipelineSetup {
-        Setup unused = new Setup(seed, network, pace, snapshotEveryBytes, scheduling, 0, true, false); // Validates.
+        var _ = new Setup(seed, network, pace, snapshotEveryBytes, scheduling, 0, true, false); // Validates.
         if (scheduling.heartbeatMs() < HEARTBEATS_MS.get(0)) {
             throw new IllegalArgumentException("workers need a heartbeatMs of " + HEARTBEATS_MS.get(0) + " or more");
         }

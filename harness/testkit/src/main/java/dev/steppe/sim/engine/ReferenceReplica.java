@@ -31,7 +31,7 @@ final class ReferenceReplica {
     private final Findings findings;
     private final CommandCodec codec = new CommandCodec();
     private final EngineFsm fsm;
-    private final EngineFsm withShortcuts = EngineFsm.ofLog(unused -> {}, HistorySink.NONE);
+    private final EngineFsm withShortcuts = EngineFsm.ofLog(_ -> {}, HistorySink.NONE);
     private final ReadsChecker reads;
     private final PlacementChecker placement;
     private final EvictionChecker evictions;

@@ -106,7 +106,7 @@ final class Reservations {
                     && !order.passes(job, holder, nowMs)) {
                 boolean awaitsServices = mayAwaitServices(row, nowMs);
                 holds.addAll(known.computeIfAbsent(
-                        List.of(row.id(), awaitsServices), unused -> holdsOf(row, holder, awaitsServices)));
+                        List.of(row.id(), awaitsServices), _ -> holdsOf(row, holder, awaitsServices)));
             }
         });
         return holds;
@@ -163,7 +163,7 @@ final class Reservations {
                 }
             }
         }
-        return holds;
+        return Collections.unmodifiableList(holds);
     }
 
     /** For a gang that requires a topology, only the domains that have room for each of its groups. */
@@ -219,7 +219,7 @@ final class Reservations {
         long sum = 0;
         Map<Object, List<Hold>> competitors = new HashMap<>(); // only summed
         holds.forEach(hold -> competitors
-                .computeIfAbsent(requirementsOf(hold), unused -> new ArrayList<>())
+                .computeIfAbsent(requirementsOf(hold), _ -> new ArrayList<>())
                 .add(hold));
         for (List<Hold> equals : competitors.values()) {
             sum += equals.stream()

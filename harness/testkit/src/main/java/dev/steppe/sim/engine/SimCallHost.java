@@ -45,7 +45,7 @@ final class SimCallHost implements WorkerCall.Host {
 
     /** Serves a call; there is no response if the server is dead by then. */
     void serve(SessionRequest request, Consumer<SessionResponse> onResponse) {
-        CompletableFuture<Void> unused = new WorkerCall(this, request)
+        CompletableFuture<Void> _ = new WorkerCall(this, request)
                 .run(view -> true)
                 .thenAccept(response -> {
                     // The call turns its own exceptions into this status too.
@@ -112,7 +112,7 @@ final class SimCallHost implements WorkerCall.Host {
         }
         CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
         world.after(blockedMs, () -> unblocked.complete(true));
-        return unblocked.thenCompose(unused -> ask(message));
+        return unblocked.thenCompose(_ -> ask(message));
     }
 
     private CompletableFuture<EngineAnswer> ask(LongFunction<Ask> message) {

@@ -95,7 +95,7 @@ final class Tally {
 
     Tally add(String dimension, long amount) {
         if (amount != 0) {
-            sums.computeIfAbsent(dimension, unused -> new long[1])[0] += amount;
+            sums.computeIfAbsent(dimension, _ -> new long[1])[0] += amount;
         }
         return this;
     }

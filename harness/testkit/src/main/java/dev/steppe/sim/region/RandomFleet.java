@@ -45,7 +45,7 @@ final class RandomFleet implements SimFleet {
     public SimTask.Fate fate(SimRegion region, String release) {
         SimTask.Fate ofRelease = release.isEmpty()
                 ? SimTask.Fate.WORKS
-                : releases.computeIfAbsent(region.name() + " " + release, unused -> fateOfRelease(region, release));
+                : releases.computeIfAbsent(region.name() + " " + release, _ -> fateOfRelease(region, release));
         SimTask.Fate own = choose(region, "allocation", SimTask.Fate.ALL);
         if (region.world().nowMs() < outageEndsMs.getOrDefault(region.name(), 0L) && !release.isEmpty()) {
             return SimTask.Fate.HANGS;

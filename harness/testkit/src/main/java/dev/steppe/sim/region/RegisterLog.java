@@ -129,7 +129,7 @@ final class RegisterLog {
 
     /** The hash of the state that a second replica has after the same entries. */
     long replayedHash() {
-        EngineFsm replica = EngineFsm.ofLog(unused -> {}, HistorySink.NONE);
+        EngineFsm replica = EngineFsm.ofLog(_ -> {}, HistorySink.NONE);
         replayInto(replica);
         return replica.stateHash();
     }

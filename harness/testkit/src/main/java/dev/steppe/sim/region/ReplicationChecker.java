@@ -89,7 +89,7 @@ final class ReplicationChecker {
     }
 
     private Follower follower(SimRegion region) {
-        return followers.computeIfAbsent(region.name(), unused -> new Follower());
+        return followers.computeIfAbsent(region.name(), _ -> new Follower());
     }
 
     void onRestore() {

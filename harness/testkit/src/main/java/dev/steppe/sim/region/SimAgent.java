@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +81,7 @@ final class SimAgent implements ClientMachine {
     /** Restarts all tasks of an allocation, as an operator does. */
     void restartTasks(AllocationId id) {
         if (runtime != null) {
-            CompletionStage<Void> unused = runtime.restartAll(id);
+            var _ = runtime.restartAll(id);
         }
     }
 

@@ -36,8 +36,7 @@ final class SimRecords {
     }
 
     void write(String folder, String name, byte[] content, boolean isForced, long nowMs) {
-        Stored file = folders.computeIfAbsent(folder, unused -> new TreeMap<>())
-                .computeIfAbsent(name, unused -> new Stored());
+        Stored file = folders.computeIfAbsent(folder, _ -> new TreeMap<>()).computeIfAbsent(name, _ -> new Stored());
         file.previous = file.content;
         file.content = content;
         file.isForced = isForced;

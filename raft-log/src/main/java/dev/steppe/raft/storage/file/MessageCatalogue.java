@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
@@ -55,7 +56,7 @@ final class MessageCatalogue {
                 found.add(text(bytes, translationsOffset + row * ROW_BYTES, charset));
             }
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /** Row of a message in the sorted table; -1 if it has none. */

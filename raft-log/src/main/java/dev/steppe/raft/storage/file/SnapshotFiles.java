@@ -30,7 +30,7 @@ final class SnapshotFiles {
     ChannelFile open(String name, Path path, Fence fence) throws OperatingFault {
         ChannelFile file = ChannelFile.open(name, path, fence);
         readerCounts.merge(name, 1, Integer::sum);
-        file.onClose(() -> readerCounts.computeIfPresent(name, (unused, count) -> count == 1 ? null : count - 1));
+        file.onClose(() -> readerCounts.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1));
         return file;
     }
 

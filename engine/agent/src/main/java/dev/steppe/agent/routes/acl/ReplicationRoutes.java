@@ -124,7 +124,7 @@ public final class ReplicationRoutes {
     /** The entry has only accepted a version, which the authoritative region may have lost again. */
     private CompletionStage<Written> resumed(RegionAccess access, long index) {
         return poller.await(() -> ReplicationStatus.in(access.view()).phase() != Phase.RESUMING, RESUMPTION_MS)
-                .thenApply(unused -> {
+                .thenApply(_ -> {
                     ReplicationStatus status = ReplicationStatus.in(access.view());
                     if (status.phase() == Phase.FOLLOWING && status.error().isEmpty()) {
                         return new Written(index, null);

@@ -111,9 +111,9 @@ public final class RevocationCheck {
         Predicate<String> isAwaited = isBehind.and(
                 region -> FollowerProgress.of(access.view(), region).state() != FollowerProgress.State.UNREACHABLE);
         return poller.await(() -> regions.stream().noneMatch(isBehind), RETURN_MS)
-                .thenCompose(unused ->
-                        poller.await(() -> regions.stream().noneMatch(isAwaited), CONFIRMATION_MS - RETURN_MS))
-                .thenCompose(unused -> all(regions.stream()
+                .thenCompose(
+                        _ -> poller.await(() -> regions.stream().noneMatch(isAwaited), CONFIRMATION_MS - RETURN_MS))
+                .thenCompose(_ -> all(regions.stream()
                         .map(region -> (isBehind.test(region)
                                         ? CompletableFuture.completedFuture(true)
                                         : isBehindUnreported(call, region))
@@ -173,7 +173,7 @@ public final class RevocationCheck {
         return poller.await(
                         () -> ofSource.isDone() || AclTables.TOKENS.stored(access.view(), accessorId) == null,
                         HEAD_START_MS)
-                .thenCompose(unused -> revoke.get())
+                .thenCompose(_ -> revoke.get())
                 .thenCompose(index -> ofSource.thenCompose(response -> {
                     String text = new String(response.body().bytes(), StandardCharsets.UTF_8);
                     if (response.status() == ERROR && text.contains(NOT_CONFIRMED)) {
@@ -182,7 +182,7 @@ public final class RevocationCheck {
                     return (response.status() == OK
                                     ? CompletableFuture.<Void>completedFuture(null)
                                     : awaitPull(access, accessorId, text))
-                            .thenApply(unused -> new Written(index, null));
+                            .thenApply(_ -> new Written(index, null));
                 }));
     }
 
@@ -228,7 +228,6 @@ public final class RevocationCheck {
 
     private static <T> CompletionStage<List<T>> all(List<CompletableFuture<T>> pending) {
         return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
-                .thenApply(
-                        unused -> pending.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> pending.stream().map(CompletableFuture::join).toList());
     }
 }

@@ -216,7 +216,7 @@ public final class ConditionRoutes {
     /** Without zeros, the worst condition first. */
     private static Map<String, Integer> counts(Collection<Entry> entries) {
         Map<Kind, int[]> byKind = new EnumMap<>(Kind.class);
-        entries.forEach(entry -> byKind.computeIfAbsent(entry.condition().kind(), unused -> new int[1])[0]++);
+        entries.forEach(entry -> byKind.computeIfAbsent(entry.condition().kind(), _ -> new int[1])[0]++);
         Map<String, Integer> counts = new LinkedHashMap<>();
         byKind.forEach((kind, count) -> counts.put(kind.text(), count[0]));
         return counts;

@@ -97,7 +97,7 @@ final class JobStopRoute {
         CompletionStage<List<Done>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (String name : multiregion.regionNames()) {
             if (!call.regions().has(name)) {
-                all = all.thenCombine(stopRemotely(call, name), (done, unused) -> done);
+                all = all.thenCombine(stopRemotely(call, name), (done, _) -> done);
             } else if (!name.equals(call.region().name())) {
                 Region other = call.regions().named(name);
                 boolean isThere = new JobWriter(other.feed().state().rows()).newest(call.job()) != null;

@@ -121,9 +121,9 @@ final class RegionalCopy {
         SortedMap<String, String> blockMeta = new TreeMap<>(block.meta());
         for (String key : storedBlock.meta().keySet()) {
             if (!Objects.equals(read.meta().get(key), stored.meta().get(key))) {
-                blockMeta.compute(key, (unused, value) -> read.meta().get(key));
+                blockMeta.compute(key, (_, value) -> read.meta().get(key));
             }
-            meta.compute(key, (unused, value) -> original.meta().get(key));
+            meta.compute(key, (_, value) -> original.meta().get(key));
         }
         RegionSpec edited = new RegionSpec(
                 block.name(),

@@ -132,7 +132,7 @@ public final class ScalingRoutes {
                     .thenComposeAsync(
                             whole -> add(call.region(), call.job(), group, whole, ATTEMPTS_MAX),
                             call.region().workers())
-                    .handle((unused, fault) -> fault == null ? written : withWarning(written, outcome, fault));
+                    .handle((_, fault) -> fault == null ? written : withWarning(written, outcome, fault));
         });
     }
 

@@ -48,7 +48,7 @@ final class ServingInRegions {
         }
         return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
                 .thenApplyAsync(
-                        unused -> ApiRollout.of(report, problem, serving),
+                        _ -> ApiRollout.of(report, problem, serving),
                         call.region().workers());
     }
 

@@ -100,7 +100,7 @@ public final class TemplateReadRoutes {
         Map<String, List<String>> stored = new HashMap<>(); // by namespace, look-up only
         view.keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE).stream()
                 .map(row -> VariablePath.ofKey(row.key()))
-                .forEach(variable -> stored.computeIfAbsent(variable.namespace(), unused -> new ArrayList<>())
+                .forEach(variable -> stored.computeIfAbsent(variable.namespace(), _ -> new ArrayList<>())
                         .add(variable.path()));
         Set<Read> reads = new LinkedHashSet<>();
         view.forEachJob(newest -> versionsInUse(newest, view)
