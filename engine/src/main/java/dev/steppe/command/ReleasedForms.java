@@ -33,10 +33,9 @@ final class ReleasedForms {
             case SubmitWithPriority submit ->
                 new Submit(item(submit.submission()).with(Submission.EVAL_PRIORITY, submit.evalPriority()));
             case StageWithSource stage -> stage.stage().withSource(stage.source());
-            case ScaleWithEvent scale -> {
-                // The releases refused an empty event as unreadable, but the option would take it for none.
-                yield scale.scaling().withEvent(scale.event().lengthBytes() == 0 ? Opaque.of("?") : scale.event());
-            }
+            // The releases refused an empty event as unreadable, but the option would take it for none.
+            case ScaleWithEvent scale ->
+                scale.scaling().withEvent(scale.event().lengthBytes() == 0 ? Opaque.of("?") : scale.event());
             case DispatchJob dispatch -> new Dispatch(item(dispatch));
             case DispatchNamed named -> new Dispatch(item(named.dispatch()).named(named.name()));
             case DispatchWithPriority dispatch ->
@@ -49,9 +48,9 @@ final class ReleasedForms {
                         .map(dispatch -> item(dispatch).named(dispatch.name()))
                         .toList());
             case ReportAllocations report -> Command.Report.of(item(report));
-            case null, default ->
-                Command.Report.batch(((ReportNodes) form)
-                        .reports().stream().map(ReleasedForms::item).toList());
+            case ReportNodes batch ->
+                Command.Report.batch(
+                        batch.reports().stream().map(ReleasedForms::item).toList());
         };
     }
 

@@ -77,8 +77,8 @@ public final class JobPolicy {
             }
             case Command.ResumePipeline resumption -> checkResumption(resumption, state);
             case Command.DeregisterJob stop -> checkOptionalPriority(stop.evalPriority());
-            case null, default ->
-                command instanceof Command.WithKeyValues combined ? check(combined.command(), state) : null;
+            case Command.WithKeyValues combined -> check(combined.command(), state);
+            default -> null;
         };
     }
 

@@ -44,8 +44,8 @@ public record RequestedJob(Job spec, Opaque source) {
                 adopt.jobs().stream()
                         .map(adopted -> new RequestedJob(adopted.job(), Opaque.NONE))
                         .toList();
-            case null, default ->
-                command instanceof Command.WithKeyValues combined ? allOf(combined.command(), state) : List.of();
+            case Command.WithKeyValues combined -> allOf(combined.command(), state);
+            default -> List.of();
         };
     }
 

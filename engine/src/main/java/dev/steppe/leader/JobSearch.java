@@ -13,6 +13,7 @@ import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.JobCursor;
 import dev.steppe.state.StateReads;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -91,7 +92,7 @@ final class JobSearch {
                 names.add(name);
             }
         }
-        return names;
+        return Collections.unmodifiableSet(names);
     }
 
     /** Whether this is the search for that very command. */

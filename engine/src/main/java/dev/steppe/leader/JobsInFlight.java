@@ -130,7 +130,8 @@ final class JobsInFlight {
             case Command.RevertJob revert -> revert.job();
             case Command.StageJob stage -> stage.spec().key();
             case Command.MoveRollout move -> move.job();
-            case null, default -> command instanceof Command.LaunchPeriodic launch ? launch.child() : null;
+            case Command.LaunchPeriodic launch -> launch.child();
+            default -> null;
         };
     }
 

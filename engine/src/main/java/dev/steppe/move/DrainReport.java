@@ -12,6 +12,7 @@ import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,7 @@ public final class DrainReport {
                 }
             }
         }
-        return obstacles;
+        return Collections.unmodifiableList(obstacles);
     }
 
     private CodedReason reasonOf(Allocation row, JobVersion job) {

@@ -3,6 +3,7 @@ package dev.steppe.planner;
 import dev.steppe.claim.NodeAmounts;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -53,7 +54,7 @@ final class GangPacking {
             }
             division.add(nodes);
         }
-        return division;
+        return Collections.unmodifiableList(division);
     }
 
     /** The first places of the group, as many as it needs or there are. */

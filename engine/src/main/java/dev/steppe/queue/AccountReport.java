@@ -18,6 +18,7 @@ import dev.steppe.queue.QueueEntry.WaitingGroup;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,7 +129,7 @@ final class AccountReport {
             }
         }
         taken.forEach((account, sum) -> admitted.merge(account, sum, Usage::plus));
-        return fitting;
+        return Collections.unmodifiableList(fitting);
     }
 
     /** The least that one allocation of the group takes from each of its accounts. */
@@ -142,7 +143,7 @@ final class AccountReport {
                 .least();
         Map<AccountId, Usage> parts = new LinkedHashMap<>();
         accounts.forEach(account -> parts.put(account, account.partOf(usage, limits)));
-        return parts;
+        return Collections.unmodifiableMap(parts);
     }
 
     /** Only a planner knows how much of a quota an update gets back from the allocations that it replaces. */

@@ -40,7 +40,7 @@ final class CircleSearch {
     List<Candidate> from(Collection<Candidate> holders) {
         for (Candidate holder : holders) {
             if (leadsToCircle(holder)) {
-                return path;
+                return List.copyOf(path);
             }
         }
         return List.of();

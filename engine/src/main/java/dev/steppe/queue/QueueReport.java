@@ -35,6 +35,7 @@ import dev.steppe.queue.QueueEntry.WaitingGroup;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -379,6 +380,6 @@ public final class QueueReport {
                     .orElse(0);
             reserved.put(job, new Reserved(List.copyOf(byNode.keySet()), startMs));
         });
-        return reserved;
+        return Collections.unmodifiableMap(reserved);
     }
 }

@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -122,7 +123,7 @@ final class ReconcileDraft {
             }
             positions.put(due.allocation().id(), followUps.size());
         }
-        return positions;
+        return Collections.unmodifiableMap(positions);
     }
 
     /** {@code isComplete}: whether all groups have reached the goal of the active deployment, if there is one. */

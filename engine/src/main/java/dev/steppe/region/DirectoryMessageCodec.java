@@ -48,10 +48,8 @@ public final class DirectoryMessageCodec {
                 writer.u8(JOIN_REQUEST).flag(request.isByOperator()).flag(request.isTrial());
                 writer.texts(texts(request.rows()));
             }
-            case null, default -> {
-                JoinResponse response = (JoinResponse) message;
+            case JoinResponse response ->
                 writer.u8(JOIN_RESPONSE).text(response.refusal()).texts(texts(response.rows()));
-            }
         }
         return writer.offset();
     }

@@ -11,6 +11,7 @@ import dev.steppe.region.RegionMessage.Progress;
 import dev.steppe.region.RegionMessage.Pull;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -73,6 +74,6 @@ final class FollowerRows {
                 writes.add(FollowerProgress.TABLE.put(region, silent, Command.ANY_INDEX));
             }
         }
-        return writes;
+        return Collections.unmodifiableList(writes);
     }
 }

@@ -11,6 +11,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,7 @@ final class Withdrawals {
                     .limit(keys.size())
                     .forEach(row -> writes.add(Write.delete(row.key(), Command.ANY_INDEX)));
         }
-        return writes;
+        return Collections.unmodifiableList(writes);
     }
 
     /** The published key of the record of the object {@code keyText}. */

@@ -213,7 +213,7 @@ final class StateChangeOf implements StateChange {
         }
         List<K> touched = new ArrayList<>();
         forEachKey(table, adding(keys, touched));
-        return touched;
+        return Collections.unmodifiableList(touched);
     }
 
     private <K> void forEachKey(KeyValueTable<K, ?> table, Consumer<K> visitor) {

@@ -9,6 +9,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -161,7 +162,7 @@ final class EvictionCheck {
                 victims.add(victim);
             }
         }
-        return victims;
+        return Collections.unmodifiableList(victims);
     }
 
     /** The position of the first eviction for {@code row} or a later place; {@link #refusal} has checked the order. */

@@ -86,22 +86,23 @@ public final class ResponseStream extends InputStream {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the download was cancelled");
         }
-        if (event == null) {
-            throw new SocketTimeoutException("the server has sent nothing for " + silenceMaxMs / 1_000 + " s");
-        } else if (event instanceof Head head) {
-            response = head.response();
-        } else if (event instanceof Piece next) {
-            piece = next.bytes();
-            offset = 0;
-            head().fetch(1);
-        } else if (event instanceof Fault fault) {
-            Throwable cause = fault.cause();
-            while (cause.getCause() != null) {
-                cause = cause.getCause(); // Only the innermost one says what is wrong with a certificate.
+        switch (event) {
+            case null ->
+                throw new SocketTimeoutException("the server has sent nothing for " + silenceMaxMs / 1_000 + " s");
+            case Head head -> response = head.response();
+            case Piece next -> {
+                piece = next.bytes();
+                offset = 0;
+                head().fetch(1);
             }
-            throw new IOException(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), fault.cause());
-        } else {
-            hasEnded = true;
+            case Fault fault -> {
+                Throwable cause = fault.cause();
+                while (cause.getCause() != null) {
+                    cause = cause.getCause(); // Only the innermost one says what is wrong with a certificate.
+                }
+                throw new IOException(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), fault.cause());
+            }
+            default -> hasEnded = true;
         }
     }
 

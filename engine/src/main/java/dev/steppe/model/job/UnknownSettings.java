@@ -4,6 +4,7 @@ import dev.steppe.base.EditDistance;
 import dev.steppe.base.Internal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +53,7 @@ public final class UnknownSettings {
                         warnings);
             }
         }
-        return warnings;
+        return Collections.unmodifiableList(warnings);
     }
 
     /** The same for the meta of a node. Each message goes on after the name of that meta. */

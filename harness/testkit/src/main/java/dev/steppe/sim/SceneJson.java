@@ -73,29 +73,28 @@ final class SceneJson {
     }
 
     private JsonNode write(@Nullable Object value, @Nullable Object baseline) {
-        if (value == null) {
-            return NODES.nullNode();
-        } else if (value instanceof Number number) {
-            return NODES.numberNode(number.longValue());
-        } else if (value instanceof Boolean flag) {
-            return NODES.booleanNode(flag);
-        } else if (value instanceof JobKey key) {
-            return NODES.textNode(key.namespace() + "/" + key.id());
-        } else if (value instanceof Opaque opaque) {
+        return switch (value) {
+            case null -> NODES.nullNode();
+            case Number number -> NODES.numberNode(number.longValue());
+            case Boolean flag -> NODES.booleanNode(flag);
+            case JobKey key -> NODES.textNode(key.namespace() + "/" + key.id());
             // One character for each byte, so that text is readable and other bytes survive.
-            return NODES.textNode(new String(opaque.bytes(), StandardCharsets.ISO_8859_1));
-        } else if (value instanceof Fields options) {
-            throw new IllegalArgumentException("a scene cannot hold the options of a command: " + options);
-        } else if (value instanceof List<?> list) {
-            ArrayNode array = NODES.arrayNode();
-            list.forEach(element -> array.add(write(element, null)));
-            return array;
-        } else if (value instanceof Map<?, ?> map) {
-            ObjectNode object = NODES.objectNode();
-            map.forEach((key, element) -> object.set((String) key, write(element, null)));
-            return object;
-        }
-        return value instanceof Record fields ? writeRecord(fields, baseline) : NODES.textNode(word(value));
+            case Opaque opaque -> NODES.textNode(new String(opaque.bytes(), StandardCharsets.ISO_8859_1));
+            case Fields options ->
+                throw new IllegalArgumentException("a scene cannot hold the options of a command: " + options);
+            case List<?> list -> {
+                ArrayNode array = NODES.arrayNode();
+                list.forEach(element -> array.add(write(element, null)));
+                yield array;
+            }
+            case Map<?, ?> map -> {
+                ObjectNode object = NODES.objectNode();
+                map.forEach((key, element) -> object.set((String) key, write(element, null)));
+                yield object;
+            }
+            case Record fields -> writeRecord(fields, baseline);
+            default -> NODES.textNode(word(value));
+        };
     }
 
     private ObjectNode writeRecord(Record value, @Nullable Object inherited) {

@@ -4,7 +4,6 @@ import dev.steppe.base.Invariant;
 import dev.steppe.raft.core.RaftCore;
 import dev.steppe.raft.core.RaftCore.Role;
 import dev.steppe.raft.core.RaftOutput;
-import dev.steppe.raft.core.RaftOutput.AppendSource;
 import dev.steppe.raft.log.LogPosition;
 import dev.steppe.raft.log.RecordLayout;
 import dev.steppe.raft.message.MembershipCodec;
@@ -92,13 +91,14 @@ final class OutputExecutor {
             toLog.send(NodeMailboxes.TRUNCATE, output.truncateFromIndex(), 0, 0);
             messageOutbox.readable(Math.min(messageOutbox.readableIndex(), output.truncateFromIndex() - 1));
         }
-        if (output.appendSource() == AppendSource.ARRIVED) {
-            passRecords(output.skipCount(), records, recordsOffset, recordsBytes);
-        } else if (output.appendSource() == AppendSource.NO_OP) {
-            noOpIndex = output.appendFirstIndex();
-            toLog.send(NodeMailboxes.NO_OP, output.appendTerm(), 0, 0);
-        } else if (output.appendSource() == AppendSource.MEMBERSHIP) {
-            passMembership(output.appendMembership());
+        switch (output.appendSource()) {
+            case ARRIVED -> passRecords(output.skipCount(), records, recordsOffset, recordsBytes);
+            case NO_OP -> {
+                noOpIndex = output.appendFirstIndex();
+                toLog.send(NodeMailboxes.NO_OP, output.appendTerm(), 0, 0);
+            }
+            case MEMBERSHIP -> passMembership(output.appendMembership());
+            case NONE, PROPOSED -> {}
         }
         if (output.installIndex() != 0) {
             request(new SnapshotRequest.Restore(output.installIndex()));

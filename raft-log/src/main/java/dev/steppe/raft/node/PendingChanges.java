@@ -184,7 +184,7 @@ final class PendingChanges {
             case MembershipChange.AddLearner add -> now.withLearner(add.server());
             case MembershipChange.Promote promote -> now.promoted(promote.memberId());
             case MembershipChange.Demote demote -> now.demoted(demote.memberId());
-            case null, default -> now.without(((MembershipChange.Remove) change).memberId());
+            case MembershipChange.Remove remove -> now.without(remove.memberId());
         };
     }
 }

@@ -320,7 +320,7 @@ final class Rendering {
                 Object value = member(field);
                 yield NO_OWNER.equals(value) ? null : value;
             }
-            case null, default -> call((Expression.Call) expression);
+            case Expression.Call call -> call(call);
         };
     }
 

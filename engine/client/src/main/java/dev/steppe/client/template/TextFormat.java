@@ -181,8 +181,9 @@ final class TextFormat {
                                 : number.value().doubleValue());
             case Long number -> whole(verb, number);
             case Double number -> floating(verb, number);
-            case Boolean _ -> verb == 't' || verb == 'v' ? padded("", value.toString()) : null;
-            case null, default -> value == null ? null : string(verb, value.toString());
+            case Boolean flag -> verb == 't' || verb == 'v' ? padded("", flag.toString()) : null;
+            case null -> null;
+            default -> string(verb, value.toString());
         };
     }
 

@@ -206,18 +206,15 @@ final class Values {
     }
 
     static String kind(@Nullable Object value) {
-        if (value == null) {
-            return "nothing";
-        } else if (value instanceof String || value instanceof Items.Item) {
-            return "a text";
-        } else if (value instanceof Number || value instanceof JsonNumber) {
-            return "a number";
-        } else if (value instanceof Boolean) {
-            return "a flag";
-        } else if (value instanceof RecordValue record) {
-            return record.noun();
-        }
-        return value instanceof List ? "a list" : "a map";
+        return switch (value) {
+            case null -> "nothing";
+            case String _, Items.Item _ -> "a text";
+            case Number _, JsonNumber _ -> "a number";
+            case Boolean _ -> "a flag";
+            case RecordValue record -> record.noun();
+            case List<?> _ -> "a list";
+            default -> "a map";
+        };
     }
 
     /** The name of its type in Go. */

@@ -43,19 +43,18 @@ public final class RegionSimulation {
         if (!(step instanceof Scene.Timed timed)) {
             return step instanceof Scene.Given ? "this world has no given steps" : "";
         }
-        if (timed.action() instanceof RegionRun.Action.InRegion action) {
-            return objection("region", action.region(), regions);
-        } else if (timed.action() instanceof ReplicationRun.Action.Operate action) {
-            return objection("region", action.region(), regions);
-        } else if (timed.action() instanceof ReplicationRun.Action.Disturb action) {
-            return objection("region", action.region(), regions);
-        } else if (timed.action() instanceof RegionRun.Action.OnNode action) {
-            List<String> nodes = regions.stream()
-                    .flatMap(region -> RandomFleet.nodeIds(region).stream())
-                    .toList();
-            return objection("node", action.node(), nodes);
-        }
-        return "";
+        return switch (timed.action()) {
+            case RegionRun.Action.InRegion action -> objection("region", action.region(), regions);
+            case ReplicationRun.Action.Operate action -> objection("region", action.region(), regions);
+            case ReplicationRun.Action.Disturb action -> objection("region", action.region(), regions);
+            case RegionRun.Action.OnNode action -> {
+                List<String> nodes = regions.stream()
+                        .flatMap(region -> RandomFleet.nodeIds(region).stream())
+                        .toList();
+                yield objection("node", action.node(), nodes);
+            }
+            default -> "";
+        };
     }
 
     private static String objection(String kind, String name, List<String> known) {
