@@ -41,7 +41,7 @@
       <message key="name.invalidPattern" value="Parameter ''{0}'' must be camelCase and say its unit or what it counts."/>
     </module>
     <module name="LambdaParameterName">
-      <property name="format" value="^(?!(timeout|size|delay|interval)$)[a-z][a-zA-Z0-9]*$"/>
+      <property name="format" value="^(?!(timeout|size|delay|interval)$)(_|[a-z][a-zA-Z0-9]*)$"/>
     </module>
     <module name="RecordComponentName">
       <property name="format" value="^(?!(timeout|size|delay|interval)$)[a-z][a-zA-Z0-9]*$"/>
