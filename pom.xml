@@ -360,6 +360,13 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- Vert.x works with either generation of Jackson, and Steppe has Jackson 2. -->
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>

@@ -67,7 +67,7 @@ public final class QuickTests implements TestPluginFactory {
                     AnnotationSupport.findAnnotatedMethods(type, Testable.class, HierarchyTraversalMode.TOP_DOWN)) {
                 tests.add(new TestMethod(this, type, method));
             }
-            return tests;
+            return List.copyOf(tests);
         }
 
         Optional<Throwable> failureOf(Class<?> type, Method method) {
