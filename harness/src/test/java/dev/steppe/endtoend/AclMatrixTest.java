@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -197,13 +198,14 @@ final class AclMatrixTest {
 
     /** The status, followed by {@code []} for an empty list. Does not wait for the end of a stream. */
     private CompletableFuture<String> send(HttpRequest.Builder request, String secret) {
-        BodyHandler<String> handler =
+        BodyHandler<Supplier<String>> handler =
                 head -> head.headers().firstValue("Content-Length").isPresent()
-                        ? BodySubscribers.ofString(StandardCharsets.UTF_8)
-                        : BodySubscribers.mapping(BodySubscribers.ofInputStream(), AclMatrixTest::close);
+                        ? BodySubscribers.mapping(BodySubscribers.ofString(StandardCharsets.UTF_8), text -> () -> text)
+                        // A stream that is closed before the response is complete makes the request fail.
+                        : BodySubscribers.mapping(BodySubscribers.ofInputStream(), stream -> () -> close(stream));
         return http.sendAsync(request.setHeader("X-Nomad-Token", secret).build(), handler)
                 .thenApply(response ->
-                        response.statusCode() + (response.body().strip().equals("[]") ? " []" : ""));
+                        response.statusCode() + (response.body().get().strip().equals("[]") ? " []" : ""));
     }
 
     private static String close(InputStream stream) {
