@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  * A program with a worker, which the trial can stop, kill, freeze and start again. It needs the command {@code kill}.
  */
 final class Child {
+    /** On a busy machine, a thread may still start a task after {@code kill} has returned. Far less than a lease. */
+    private static final long STOPPING_MAX_MS = 1_000;
+
     private final String nodeId;
     private final Path directory;
     private final ProcessBuilder command;
@@ -76,10 +79,12 @@ final class Child {
 
     void freeze(long durationMs, boolean isBeyondLease) throws IOException, InterruptedException {
         signal("-STOP");
+        long stoppingMs = Math.min(durationMs, STOPPING_MAX_MS);
+        Thread.sleep(stoppingMs);
         if (isBeyondLease) {
             life().halts().add(Instant.now());
         }
-        Thread.sleep(durationMs);
+        Thread.sleep(durationMs - stoppingMs);
         signal("-CONT");
     }
 
