@@ -137,7 +137,10 @@ final class ReportPolicy {
                         .isPresent();
     }
 
-    /** An update counts the health of all replicas, and the deployment watcher follows only the verdicts on its own. */
+    /**
+     * An update counts the health of all replicas, and the deployment watcher follows only the verdicts on its own. A
+     * deployment that has failed may have left stops that wait for the budget.
+     */
     private boolean changesBudget(AllocationCursor row, ReportItem item) {
         Health health = item.health() == Health.UNKNOWN ? row.status().health() : item.health();
         boolean wasFailing = view.hasAllocationFields() && view.isFailing(row.id());
@@ -151,7 +154,7 @@ final class ReportPolicy {
         Deployment active = view.activeDeployment(job);
         return !row.origin().isOf(job)
                 || (active == null
-                        ? FailedVersions.goesOn(job, view)
+                        ? FailedVersions.hasFailed(job, view)
                         : wasFailing || active.id() != row.origin().deploymentId());
     }
 

@@ -35,10 +35,10 @@ public final class FailedVersions {
                 && !goesOn(job, latest, view.stableVersion(job.key()), view::follows);
     }
 
-    /** Whether the version goes on although its deployment has failed. */
-    public static boolean goesOn(JobVersion job, VerifyView view) {
-        Deployment latest = job.spec().multiregion() == null ? null : latestOf(job, view);
-        return latest != null && goesOn(job, latest, view.stableVersion(job.key()), view::follows);
+    /** Whether the latest deployment of the version has failed, in a job of one region or of several. */
+    public static boolean hasFailed(JobVersion job, VerifyView view) {
+        Deployment latest = latestOf(job, view);
+        return latest != null && latest.status() == DeploymentStatus.FAILED;
     }
 
     /** An operator who fails a rollback means to stop it. */
