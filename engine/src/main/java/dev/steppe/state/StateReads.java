@@ -41,7 +41,6 @@ import dev.steppe.state.table.NodeColumns;
 import dev.steppe.state.table.NodeRows;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -740,6 +739,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         deployments().forEachOpen(visitor);
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType") // Released callers may sort the rows; no rows must cost no list.
     private static <T> List<T> list(OrdinalRun run, IntFunction<T> rowAt) {
         if (run.rowCount() == 0) {
             return List.of();
@@ -748,7 +748,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         for (int i = 0; i < run.rowCount(); i++) {
             rows.add(rowAt.apply(run.at(i)));
         }
-        return Collections.unmodifiableList(rows);
+        return rows;
     }
 
     /** The named amounts that the node has for allocations. */

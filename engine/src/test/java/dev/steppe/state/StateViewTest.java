@@ -45,6 +45,17 @@ final class StateViewTest {
         }
     }
 
+    @Test
+    void aCallerMayChangeItsListOfEvaluations() {
+        StateStore store = new StateStore();
+        write(store.tx(), 1);
+        StateView view = store.commit(1, 1);
+
+        view.evaluationsOfJob(WEB.key()).clear();
+
+        assertEquals(1, view.evaluationsOfJob(WEB.key()).size());
+    }
+
     private static int recount(BlockingQueue<StateView> published) throws InterruptedException {
         for (int i = 1; i <= VIEWS; i++) {
             StateView view = published.take();

@@ -65,11 +65,11 @@ public final class TaskOptions {
         return Boolean.parseBoolean(text);
     }
 
-    /** A list of texts; empty if absent. */
+    /** A list of texts, which the caller may change; empty if absent. */
     public List<String> texts(String name) throws DriverFault {
         Object value = take(name);
         if (value == null) {
-            return List.of();
+            return new ArrayList<>();
         }
         if (!(value instanceof List<?> list)) {
             throw wrong(name, "a list of texts");
@@ -78,7 +78,7 @@ public final class TaskOptions {
         for (Object item : list) {
             texts.add(scalar(name, item));
         }
-        return Collections.unmodifiableList(texts);
+        return texts;
     }
 
     /** A map of texts; empty if absent. A list of maps, as a job file with several blocks has it, counts as one map. */
