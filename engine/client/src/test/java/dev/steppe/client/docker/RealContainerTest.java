@@ -15,12 +15,12 @@ import dev.steppe.client.driver.Reclaim;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskDriver;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,12 +116,14 @@ final class RealContainerTest {
 
     /** The arguments of the container's processes that sleep for more than its first one does. */
     private static List<String> sleepers(RunningTask task) throws IOException {
-        List<String> found = new ArrayList<>();
-        RealEngine.client()
-                .call(Request.get("/containers/" + task.handle() + "/top?ps_args=args"), TIMEOUT_MS)
-                .path("Processes")
-                .forEach(process -> found.add(process.path(0).asText().strip()));
-        return found.stream()
+        Request top = Request.get("/containers/" + task.handle() + "/top?ps_args=args");
+        // Podman responds with an empty body if a process ends while it lists them.
+        byte[] listing = Eventually.value(() -> RealEngine.client().download(top, TIMEOUT_MS), body -> body.length > 0);
+        return Jackson.MAPPER
+                .readTree(listing)
+                .required("Processes")
+                .valueStream()
+                .map(process -> process.path(0).asText().strip())
                 .filter(args -> args.startsWith("busybox sleep 70"))
                 .sorted()
                 .toList();
