@@ -12,6 +12,9 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.GroupPolicies;
+import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Move;
@@ -66,6 +69,15 @@ abstract class MoveScene {
         Job job = service(id, count, task);
         return job.withGroups(List.of(
                 job.groups().get(0).withMeta(new TreeMap<>(Map.of(SpecSettings.MOVE_STOPS_FIRST.key(), "true")))));
+    }
+
+    /** The service with this {@code migrate.max_parallel}. */
+    static Job movingAtOnce(int maxParallel, Job service) {
+        TaskGroup group = service.groups().getFirst();
+        GroupPolicies old = group.policies();
+        Migrate migrate = new Migrate(maxParallel, Migrate.DEFAULT.health(), 10_000, 300_000);
+        return service.withGroups(
+                List.of(group.withPolicies(new GroupPolicies(old.reschedule(), migrate, old.disconnect(), 0, null))));
     }
 
     static Task sized(int cpuMhz) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.EngineConfig;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
@@ -126,6 +127,34 @@ final class RoomBesideBatchTest extends MoveScene {
 
         assertEquals(List.of(), targets());
         assertTrue(plan().isComplete(), plan()::summary);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void takesTheHostOfALeavingSiblingOnlyOnceThatHasLeft(boolean doesSiblingLeave) {
+        manual.must(engine().stop(JobKey.of("web")));
+        List<Constraint> apart = List.of(new Constraint("", "distinct_hosts", "true"));
+        adopt(movingAtOnce(2, service("pair", 2, sized(3_000))).withConstraints(apart), "a", "b");
+        rebalance(move("pair", 1, "c"));
+        assertEquals("moving", states());
+        assertEquals(List.of("b"), targets(), plan()::summary);
+
+        manual.must(engine().rebalance(plan()));
+        idle(Duration.ofSeconds(30));
+        assertEquals(List.of(1), ordinalsOn("b"));
+        if (doesSiblingLeave) {
+            startOn("c");
+        } else {
+            failOn("c");
+        }
+        idle(Duration.ofSeconds(30));
+
+        assertEquals(List.of(doesSiblingLeave ? 0 : 1), ordinalsOn("b"));
+        assertEquals(doesSiblingLeave ? "done moving" : "failed skipped", states());
+    }
+
+    private List<Integer> ordinalsOn(String nodeId) {
+        return on(nodeId).stream().map(row -> row.slot().ordinal()).toList();
     }
 
     @ParameterizedTest

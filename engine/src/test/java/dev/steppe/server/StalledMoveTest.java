@@ -7,10 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.policy.GroupPolicies;
-import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MoveObstacle;
@@ -50,14 +46,7 @@ final class StalledMoveTest extends MoveScene {
 
     @Test
     void plansNoMoveThatWouldStopTheLastHealthyReplicaFirst() {
-        Job job = single("web", 2, task());
-        TaskGroup group = job.groups().get(0);
-        Migrate two = new Migrate(2, Migrate.DEFAULT.health(), 10_000, 300_000);
-        adopt(
-                job.withGroups(List.of(group.withPolicies(new GroupPolicies(
-                        group.policies().reschedule(), two, group.policies().disconnect(), 0, null)))),
-                "a",
-                "a");
+        adopt(movingAtOnce(2, single("web", 2, task())), "a", "a");
         sicken("web", 1);
 
         assertEquals(

@@ -139,12 +139,13 @@ final class WorkChecker {
             NodeRow node = Objects.requireNonNull(view.node(move.toNodeId()));
             Job job = Objects.requireNonNull(view.job(row.slot().job())).spec();
             TaskGroup group = job.group(row.slot().group()).orElseThrow();
-            NodeUsage usage = new NodeUsage(node.node());
-            target.stream()
+            List<Allocation> staying = target.stream()
                     .filter(each -> !makesRoom || !(isBatch(view, each) || hasSuccessor(view, each)))
-                    .forEach(usage::addAmounts);
+                    .toList();
+            NodeUsage usage = new NodeUsage(node.node());
+            staying.forEach(usage::addAmounts);
             boolean isApart = !NodeUsage.wantsDistinctHosts(group)
-                    || NodeUsage.ofGroup(target, job.key(), group.name()).isEmpty();
+                    || NodeUsage.ofGroup(staying, job.key(), group.name()).isEmpty();
             findings.check(
                     NodeUsage.acceptsWork(node)
                             && NodeUsage.admits(node.node(), job, group)
