@@ -9,6 +9,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.sim.engine.Outlook.Load;
 import dev.steppe.state.StateView;
@@ -62,6 +63,8 @@ final class OvertakingChecker {
 
     void check(AppliedEntry entry) {
         StateView view = entry.after();
+        // A held job does not wait for room. Its hold may begin and end between two checks.
+        rounds.keySet().removeIf(job -> JobGate.of(view, job).isClosed());
         for (Allocation row :
                 rounds.isEmpty() ? List.<Allocation>of() : view.journal().allocationRows()) {
             Allocation old = entry.before().allocation(row.id());

@@ -8,7 +8,9 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.CommitPlans;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
@@ -27,11 +29,13 @@ import dev.steppe.model.placement.Waiting;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.server.SteppedRegion;
+import dev.steppe.state.StateView;
 import dev.steppe.workload.Workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -161,6 +165,35 @@ class QueueCheckerTest {
         assertEquals(rule, violatedRule("small"));
     }
 
+    /** The first placement begins a round, and three more overtake. The hold lies between two checks. */
+    @ParameterizedTest
+    @CsvSource({"large, false", "other, true"})
+    void countsNoOvertakingWhileTheJobIsHeld(String heldId, boolean isViolated) {
+        OvertakingChecker overtaking = new OvertakingChecker(findings, new QueueHistory(findings, false));
+        Consumer<Command> apply = command -> {
+            StateView before = region.view();
+            CommandOutcome outcome = region.write(command);
+            overtaking.check(new AppliedEntry(region.term(), command, outcome, before, region.view()));
+        };
+        reserveAtOnce();
+        submit(job("other", 2_000));
+        block(batch("large", 1, Scarcity.DISK, 1_000).withPriority(55), FOR_CAPACITY);
+
+        for (int number = 0; number < 3; number++) {
+            region.advance(2_000);
+            Plan plan = planOf(batch("small-" + number, 1, Scarcity.DISK, 200));
+            apply.accept(new CommitPlans(region.term(), List.of(new CommitPlans.Numbered(number + 1, plan))));
+        }
+        apply.accept(new Command.HoldJob(JobKey.of(heldId), true));
+        Plan last = planOf(batch("last", 1, Scarcity.DISK, 200));
+        apply.accept(new CommitPlans(region.term(), List.of(new CommitPlans.Numbered(4, last))));
+        apply.accept(new Command.HoldJob(JobKey.of(heldId), false));
+        region.advance(2_000);
+        apply.accept(new CommitPlans(region.term(), List.of()));
+
+        assertEquals(isViolated, findings.hasViolation());
+    }
+
     private static Job gang(Topology topology) {
         return batch("gang", 2, Scarcity.CPU, 1_000).withAllAtOnce(true).withTopology(topology);
     }
@@ -189,10 +222,13 @@ class QueueCheckerTest {
     }
 
     private void place(Job job) {
-        Plan plan = new Planner(PlannerConfig.DEFAULT)
+        region.commit(List.of(planOf(job)));
+    }
+
+    private Plan planOf(Job job) {
+        return new Planner(PlannerConfig.DEFAULT)
                 .attempt(submit(job), region.view())
                 .plan();
-        region.commit(List.of(plan));
     }
 
     private static Job batch(String id, int count, Scarcity scarcity, int amount) {
