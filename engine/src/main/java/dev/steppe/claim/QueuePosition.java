@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * older job.
  *
  * @param sizeMs 0 for a job that is ordered by age; see {@link QueueOrder}
- * @param firstEvalId an evaluation id of the entry from which the job's age counts
+ * @param firstEvalId the job's age, on the scale of evaluation ids
  */
 public record QueuePosition(int priority, double sizeMs, long firstEvalId) implements Comparable<QueuePosition> {
     /** Behind every job. */
@@ -33,10 +33,17 @@ public record QueuePosition(int priority, double sizeMs, long firstEvalId) imple
     public static QueuePosition of(Evaluation evaluation, @Nullable JobVersion job) {
         long sinceId = evaluation.blockage().since().evalId();
         long firstEvalId = sinceId == 0 ? evaluation.id() : sinceId;
-        long submitIndex = job == null ? Long.MAX_VALUE : job.indexes().jobModifyIndex();
-        return new QueuePosition(
-                priorityOf(evaluation, job),
-                submitIndex < Evaluation.indexOf(firstEvalId) ? Evaluation.idAt(submitIndex, 0) : firstEvalId);
+        boolean isSubmittedEarlier = job != null && job.indexes().jobModifyIndex() < Evaluation.indexOf(firstEvalId);
+        return new QueuePosition(priorityOf(evaluation, job), isSubmittedEarlier ? atSubmissionOf(job) : firstEvalId);
+    }
+
+    /**
+     * A task is as old as the backlog that it has left, and older than the tasks that are still there. So a task that
+     * has to run again is placed just before the entry that began its backlog.
+     */
+    private static long atSubmissionOf(JobVersion job) {
+        long firstOfEntry = Evaluation.idAt(job.indexes().jobModifyIndex(), 0);
+        return job.spec().hasHandler() && !job.spec().holdsTasks() ? firstOfEntry - 1 : firstOfEntry;
     }
 
     /** The priority of the evaluation, which a request may have named, unless its job was edited since. */

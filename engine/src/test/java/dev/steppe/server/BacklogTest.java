@@ -452,6 +452,40 @@ final class BacklogTest {
     }
 
     @Test
+    void aRetryGoesBeforeTheRestOfItsBacklog() {
+        startWorker(1);
+        submit(ECHO.withRetries(RetryPolicy.fixed(1, Duration.ZERO)), List.of("flaky", "1", "2", "3", "4"));
+
+        endAll();
+
+        // The entry that stores the failure has already handed the room on.
+        assertEquals(List.of("flaky", "1", "flaky", "2", "3", "4"), ran);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theTaskOfALostWorkerGoesBeforeTheRestOfItsBacklog(boolean hasNewLeader) {
+        manual.close();
+        manual = new ManualEngine(EngineConfig.builder().directory(directory));
+        Node node = Node.of("lost", "dc1", Resources.cores(2).memoryGib(64).diskGib(64));
+        Worker.builder(node, manual.engine)
+                .handle(ECHO, (word, task) -> word)
+                .executor(neverRun -> {})
+                .start();
+        submit(ECHO, words(0, 6));
+        now(manual.engine.setEligibility("lost", NodeRow.Eligibility.INELIGIBLE)).orElseThrow();
+        now(manual.engine.down("lost")).orElseThrow();
+        if (hasNewLeader) {
+            manual.restart();
+        }
+
+        startWorker(1);
+        endAll();
+
+        assertEquals(words(0, 6), ran);
+    }
+
+    @Test
     void tasksKeepTheirLimit() {
         now(manual.engine.putLimit("licences", 2)).orElseThrow();
         startWorker(8);
