@@ -15,6 +15,7 @@ final class FailureText {
     private static final int CAUSES_MAX = 32;
     private static final int BRIEF_CAUSES_MAX = 3;
     private static final int BRIEF_MAX_CHARS = 300;
+    private static final String OMISSION = "; ...";
 
     /** The failure and its causes, outermost first. */
     private final List<Throwable> chain = new ArrayList<>();
@@ -22,6 +23,8 @@ final class FailureText {
     private final List<String> lines = new ArrayList<>();
     /** Whether a logger can print it by itself. */
     private boolean isPrintable = true;
+    /** Whether the last failure of the chain has a cause that was not read. */
+    private boolean hasFurtherCauses;
 
     FailureText(Throwable failure) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -29,6 +32,7 @@ final class FailureText {
             for (Throwable next = failure; next != null; next = next.getCause()) {
                 if (!seen.add(next) || chain.size() == CAUSES_MAX) {
                     isPrintable = false;
+                    hasFurtherCauses = chain.size() == CAUSES_MAX;
                     break;
                 }
                 chain.add(next);
@@ -48,15 +52,18 @@ final class FailureText {
         }
     }
 
-    /** The failure with its innermost causes, each cut to 300 characters. */
+    /** The failure with its innermost causes, each cut to 300 characters. Dots stand for omitted causes. */
     String brief() {
         StringBuilder text = new StringBuilder(cut(lines.get(0)));
-        for (int i = Math.max(1, lines.size() - BRIEF_CAUSES_MAX); i < lines.size(); i++) {
+        int firstCause = Math.max(1, lines.size() - BRIEF_CAUSES_MAX);
+        boolean hasGap = firstCause > 1;
+        for (int i = firstCause; i < lines.size(); i++) {
             if (!text.toString().endsWith(lines.get(i))) { // A wrapper without a message repeats its cause.
-                text.append("; caused by ").append(cut(lines.get(i)));
+                text.append(hasGap ? OMISSION : "").append("; caused by ").append(cut(lines.get(i)));
+                hasGap = false;
             }
         }
-        return text.toString();
+        return text.append(hasFurtherCauses ? OMISSION : "").toString();
     }
 
     private static String cut(String line) {

@@ -11,6 +11,7 @@ import dev.steppe.model.job.Resources;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,10 +112,11 @@ public final class TaskType<I extends @Nullable Object, O extends @Nullable Obje
         return with(shape.withPolicies(shape.priority(), Required.value("retries", retries), shape.timeLimit()));
     }
 
-    /** An attempt that runs for longer is interrupted, and counts as failed. */
+    /** An attempt that runs for longer is interrupted, and counts as failed. At most 1,000 days. */
     public TaskType<I, O> withTimeLimit(Duration limit) {
-        if (Required.value("limit", limit).toMillis() < 1) {
-            throw new IllegalArgumentException("a time limit must be at least 1 ms, not " + limit);
+        long limitMs = TimeUnit.MILLISECONDS.convert(Required.value("limit", limit));
+        if (limitMs < 1 || limitMs > JobRules.TIME_MAX_MS) {
+            throw new IllegalArgumentException("a time limit must be between 1 ms and 1,000 days, not " + limit);
         }
         return with(shape.withPolicies(shape.priority(), shape.retries(), limit));
     }

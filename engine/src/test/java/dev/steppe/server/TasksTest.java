@@ -579,6 +579,9 @@ final class TasksTest {
         assertThrows(IllegalArgumentException.class, () -> SHOUT.idOfKey("a\ud800"));
         assertThrows(IllegalArgumentException.class, () -> SHOUT.request("a").withKey(""));
         assertThrows(IllegalArgumentException.class, () -> SHOUT.withPriority(0));
+        assertThrows(IllegalArgumentException.class, () -> SHOUT.withTimeLimit(Duration.ofNanos(999_999)));
+        assertThrows(IllegalArgumentException.class, () -> SHOUT.withTimeLimit(Duration.ofDays(1_001)));
+        assertThrows(IllegalArgumentException.class, () -> SHOUT.withTimeLimit(Duration.ofSeconds(Long.MAX_VALUE)));
         assertThrows(IllegalArgumentException.class, () -> SHOUT.withLimit("licences", -1));
         assertThrows(IllegalArgumentException.class, () -> RetryPolicy.fixed(101, Duration.ZERO));
         assertThrows(IllegalStateException.class, () -> worker("n1").start());

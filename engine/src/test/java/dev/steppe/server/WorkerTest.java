@@ -171,7 +171,7 @@ final class WorkerTest {
         String message = messageOfFailure(context -> {
             throw new Unreadable();
         });
-        assertEquals(Unreadable.class.getName(), message);
+        assertEquals(Unreadable.class.getName() + "; ...", message);
     }
 
     @Test
