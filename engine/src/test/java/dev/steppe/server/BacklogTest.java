@@ -473,7 +473,8 @@ final class BacklogTest {
                 .executor(neverRun -> {})
                 .start();
         submit(ECHO, words(0, 6));
-        now(manual.engine.setEligibility("lost", NodeRow.Eligibility.INELIGIBLE)).orElseThrow();
+        now(manual.engine.setEligibility("lost", NodeRow.Eligibility.INELIGIBLE))
+                .orElseThrow();
         now(manual.engine.down("lost")).orElseThrow();
         if (hasNewLeader) {
             manual.restart();

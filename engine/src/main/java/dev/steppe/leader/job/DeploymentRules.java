@@ -57,13 +57,22 @@ final class DeploymentRules {
 
     /** Whether unhealthy allocations of the group are replaced, and do not fail the deployment at once. */
     static boolean replacesUnhealthy(Deployment deployment, GroupState group) {
-        return group.progressDeadlineMs() > 0 || isPromised(deployment);
+        return group.progressDeadlineMs() > 0
+                || deployment.status() == DeploymentStatus.PAUSED
+                || isPromised(deployment);
     }
 
-    /** Whether a new leader has it evaluated: it is rolling out, or has lost health while it waits for others. */
+    /** Whether a new leader has it evaluated: it is rolling out, or has lost health while it is paused or waits. */
     static boolean isUnderWay(Deployment deployment) {
         return deployment.status() == DeploymentStatus.RUNNING
+                || isPausedWithUnhealthy(deployment)
                 || (deployment.status().isAwaitingOthers() && !deployment.isHealthy());
+    }
+
+    /** Such a deployment cannot fail, so its unhealthy allocations have to be replaced. */
+    static boolean isPausedWithUnhealthy(Deployment deployment) {
+        return deployment.status() == DeploymentStatus.PAUSED
+                && deployment.groups().stream().anyMatch(group -> group.unhealthyCount() > 0);
     }
 
     /** Log time of the next deadline; {@code Long.MAX_VALUE} if none is armed. */

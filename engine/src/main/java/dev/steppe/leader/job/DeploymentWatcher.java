@@ -196,7 +196,9 @@ public final class DeploymentWatcher {
         }
         boolean isResumed = watched.deployment.status() == DeploymentStatus.PAUSED
                 && deployment.status() == DeploymentStatus.RUNNING;
-        if (isResumed || DeploymentRules.isHealthChanged(watched.deployment, deployment)) {
+        boolean isPausedBeforeFailure = watched.deployment.status() != DeploymentStatus.PAUSED
+                && DeploymentRules.isPausedWithUnhealthy(deployment);
+        if (isResumed || isPausedBeforeFailure || DeploymentRules.isHealthChanged(watched.deployment, deployment)) {
             changed.put(deployment.job(), id);
         }
         watched.update(deployment, newView);

@@ -2,6 +2,7 @@ package dev.steppe.leader.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
@@ -31,6 +32,8 @@ import dev.steppe.state.StateStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DeploymentWatcherTest {
     private static final JobKey APP = JobKey.of("app");
@@ -50,6 +53,33 @@ final class DeploymentWatcherTest {
         watcher.start(store.view(), 0, proposals::add);
         publish(running(1, group(0, 0, 3, 1)), 10);
         assertEquals(List.of(failure(1, StatusReason.UNHEALTHY, "group web")), failures());
+    }
+
+    /** The pause has overtaken the failure, or the leader was lost before it had marked the allocation. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void marksAnAllocationThatWasUnhealthyBeforeThePauseOrTheElection(boolean isElected) {
+        AllocationId id = new AllocationId(1, 1);
+        store.tx().putNode(StateSamples.node("n1", "dc1", new Resources(6_000, 6_000, 180_000)), NodeStatus.READY, 1);
+        store.tx()
+                .putAllocation(StateSamples.allocation(id, StateSamples.job("app", 1, 10), 0, "n1", 1)
+                        .withOrigin(new Allocation.Origin(1, 0, 1), UNHEALTHY, 1));
+        Deployment running = running(1, new GroupState("g", false, 0, 0, 1, 1, 0, 1));
+        commit(running);
+        watcher.start(store.view(), 0, proposals::add);
+        taken();
+
+        commit(running.withStatus(DeploymentStatus.PAUSED, StatusReason.NONE, "", 2));
+        if (isElected) {
+            watcher.start(store.view(), 10, proposals::add);
+        } else {
+            watcher.published(store.view(), 10, proposals::add);
+        }
+
+        assertEquals(
+                List.of(id),
+                assertInstanceOf(Command.MarkAllocations.class, taken().getFirst())
+                        .ids());
     }
 
     /** Allocations updated in place keep their health, so their clients have nothing to report. */
