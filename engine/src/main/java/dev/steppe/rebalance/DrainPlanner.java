@@ -298,7 +298,30 @@ final class DrainPlanner {
                     lacksOnlyRoom = own.violation(work, node) == null;
                 }
             }
-            return closest == null ? ReasonCode.NO_OTHER_NODE.reason() : ReasonCode.NO_PLACE.with(closest);
+            if (closest == null) {
+                return ReasonCode.NO_OTHER_NODE.reason();
+            }
+            return ReasonCode.NO_PLACE.with(lacksOnlyRoom ? withFailedMove(closest, row) : closest);
+        }
+
+        /** Adds the first failure that keeps the search from moving another job out of the way, if there is one. */
+        private CodedReason withFailedMove(CodedReason lackOfRoom, Allocation row) {
+            for (String nodeId : FailedSuccessors.TABLE.keys(view)) {
+                NodeRow node = view.node(nodeId);
+                for (FailedSuccessors.Failure failure :
+                        FailedSuccessors.on(view, nodeId).failures()) {
+                    JobVersion other = view.job(failure.job());
+                    boolean isRunning = other != null && !other.stopped();
+                    if (node != null
+                            && node.isReady()
+                            && isRunning
+                            && !failure.job().equals(row.slot().job())) {
+                        return ReasonCode.MOVES_HINDERED.with(
+                                lackOfRoom, failure.job().id(), nodeId);
+                    }
+                }
+            }
+            return lackOfRoom;
         }
 
         /** Stores the moves that a search has found, or begins a search for the allocations without a node. */

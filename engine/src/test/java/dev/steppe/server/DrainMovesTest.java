@@ -121,6 +121,27 @@ final class DrainMovesTest extends MoveScene {
     }
 
     @Test
+    void namesAFailedMoveThatWouldHaveMadeRoom() {
+        exclude("d");
+        adopt(service("large", 1, sized(6_000)), "a");
+        adopt(service("small", 1, sized(3_000)), "b");
+        adopt(only("c", service("pinned", 1, sized(3_000))), "c");
+        drain("a");
+        manual.report(
+                manual.live("small").stream()
+                        .filter(row -> row.nodeId().equals("c"))
+                        .toList(),
+                id -> AllocationReport.failed(id, "no such image"));
+        idle(Duration.ofMinutes(2));
+
+        String reason = engine().view().drainObstacles("a").getFirst().reason();
+
+        assertTrue(
+                reason.endsWith("; job small cannot make room by moving to node c, where its successor has failed"),
+                reason);
+    }
+
+    @Test
     void movesAnotherServiceToMakeRoom() {
         exclude("d");
         adopt(service("large", 1, sized(6_000)), "a");

@@ -363,6 +363,10 @@ public final class ReasonCode {
 
     // What a drain waits for
     public static final ReasonCode NO_PLACE = declare("no-place(cause)", 5, "no node can take its successor: {cause}");
+    public static final ReasonCode MOVES_HINDERED = declare(
+            "moves-hindered(cause, job, node)",
+            5,
+            "{cause}; job {job} cannot make room by moving to node {node}, where its successor has failed");
     public static final ReasonCode NO_OTHER_NODE = declare("no-other-node", 5, "no other node takes allocations");
     public static final ReasonCode SUCCESSOR_STARTING =
             declare("successor-starting(node)", 5, "its successor is starting on node {node}");
