@@ -7,6 +7,7 @@ import dev.steppe.backlog.TaskIndex;
 import dev.steppe.claim.KeptRoom;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.claim.StoredUse;
+import dev.steppe.keyvalue.AbortIntent;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.AutopilotConfig;
 import dev.steppe.keyvalue.FederatedRegion;
@@ -100,6 +101,7 @@ import java.util.TreeMap;
  *   <li>{@code acl/…}: see {@code AclTables}. Tokens are deleted after expiry.
  *   <li>{@code rollout-grant/NAMESPACE/JOB/VERSION}: {@code RolloutGrant}. Owned by the version's deployment.
  *   <li>{@code rollout-obstacle/NAMESPACE/JOB/}: {@code RolloutObstacle}. Owned by the job's deployments.
+ *   <li>{@code rollout-abort/NAMESPACE/JOB/REGION:ROLLOUT}: {@code AbortIntent}. Deleted when that region responds.
  *   <li>{@code global-stop/NAMESPACE/JOB/REGION:KIND}: {@code StopIntent}. Deleted when that region confirms.
  *   <li>{@code replication/…}: see {@code ReplicationStatus} and {@code ReplicationHistory}.
  *   <li>{@code region/NAME}: {@code FederatedRegion}: its identity and voters, or that it has left.
@@ -173,6 +175,7 @@ public final class AllTables {
             Tables.TASK_STATES,
             RolloutGrant.TABLE,
             RolloutObstacle.TABLE,
+            AbortIntent.TABLE,
             StopIntent.TABLE,
             AclTables.POLICIES,
             AclTables.ROLES,

@@ -1,6 +1,7 @@
 package dev.steppe.multiregion;
 
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutReport;
 import dev.steppe.model.rollout.RolloutVerb;
@@ -44,6 +45,9 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     private final TreeSet<String> open = new TreeSet<>();
 
     private final List<String> problems = new ArrayList<>();
+    /** The regions that did not respond to the latest look. */
+    private List<String> silent = List.of();
+
     private @Nullable RolloutMembership underWay;
     /** The rollout that is meant and read by its id, as another covers it; null if the newest parts are read. */
     private @Nullable RolloutMembership uncovered;
@@ -167,6 +171,10 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     @Override
     public void looked(Looked looked, long nowMs) {
         seen.add(command.job(), looked, nowMs);
+        silent = looked.seen().stream()
+                .filter(region -> region.view() == null)
+                .map(Looked.Seen::region)
+                .toList();
         RolloutMembership covered = uncovered == null && !isMoved ? coveredRollout() : null;
         if (covered != null) {
             uncovered = covered;
@@ -174,7 +182,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         } else if (isMoved || command.verb().equals("status")) {
             newest().ifPresent(newest -> report(newest, nowMs));
         } else {
-            newest().ifPresent(this::move);
+            newest().ifPresent(newest -> move(newest, nowMs));
         }
     }
 
@@ -199,7 +207,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         return Optional.of(new Newest(deployment, rollout, regions));
     }
 
-    private void move(Newest newest) {
+    private void move(Newest newest, long nowMs) {
         RolloutMembership rollout = newest.rollout();
         List<String> regions = RolloutReports.regionsOf(rollout, newest.regions());
         String wanted = command.arguments().getOrDefault("region", "");
@@ -219,41 +227,43 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         for (String region : wanted.isEmpty() ? regions : List.of(wanted)) {
             Seen seen = newest.regions().get(region);
             Deployment part = seen == null ? null : seen.view().deployment();
-            RolloutVerb verb = verb(part, rollout, wait);
-            if (part != null && verb != null) {
-                open.add(region);
-                intentOutbox.request(
-                        this,
-                        id -> new RolloutIntent.Move(
-                                id,
-                                region,
-                                verb,
-                                rollout.rolloutId(),
-                                command.job(),
-                                part.version().jobVersion(),
-                                StatusReason.OPERATOR));
+            if (part != null && RolloutReports.isPart(part, rollout)) {
+                send(region, part.status().isTerminal() ? null : verb(part.status(), wait), part, rollout);
+            } else if (silent.contains(region) && rollout.regions().contains(region)) {
+                RolloutVerb verb = verb(null, wait);
+                send(region, verb, newest.deployment(), rollout);
+                if (verb == null) {
+                    problems.add(silenceOf(region));
+                }
             }
         }
-        if (open.isEmpty()) {
+        if (open.isEmpty() && !problems.isEmpty()) {
+            report(newest, nowMs);
+        } else if (open.isEmpty()) {
             refuse("the rollout of job " + command.job() + (wanted.isEmpty() ? "" : " in region " + wanted)
                     + " has nothing to " + command.verb());
         }
     }
 
-    /** What the command means for this part of the rollout; null for nothing. */
-    private @Nullable RolloutVerb verb(@Nullable Deployment deployment, RolloutMembership rollout, ReleasedWait wait) {
-        RolloutMembership membership = deployment == null ? null : deployment.membership();
-        if (deployment == null
-                || membership == null
-                || !membership.rolloutId().equals(rollout.rolloutId())
-                || deployment.status().isTerminal()) {
-            return null;
+    private void send(String region, @Nullable RolloutVerb verb, Deployment part, RolloutMembership rollout) {
+        if (verb == null) {
+            return;
         }
+        long version = part.version().jobVersion();
+        open.add(region);
+        intentOutbox.request(
+                this,
+                id -> new RolloutIntent.Move(
+                        id, region, verb, rollout.rolloutId(), command.job(), version, StatusReason.OPERATOR));
+    }
+
+    /** What the command means for an open part, whose status is null if it is not known; null for nothing. */
+    private @Nullable RolloutVerb verb(@Nullable DeploymentStatus status, ReleasedWait wait) {
         return switch (command.verb()) {
             case "hold" -> RolloutVerb.HOLD;
             case "resume" -> RolloutVerb.RESUME;
             case "abort" -> RolloutVerb.FAIL;
-            default -> wait.verb(deployment.status());
+            default -> status == null ? null : wait.verb(status);
         };
     }
 
@@ -261,13 +271,18 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     public void answered(Answered response, long nowMs) {
         open.remove(response.region());
         if (response.outcome() == VerbOutcome.UNKNOWN) {
-            problems.add("region " + response.region() + " did not answer");
+            problems.add(
+                    silenceOf(response.region()) + (response.detail().isEmpty() ? "" : ", so " + response.detail()));
         } else if (response.outcome() != VerbOutcome.APPLIED && response.outcome() != VerbOutcome.ALREADY) {
             problems.add("region " + response.region() + " refused: " + response.detail());
         }
         if (open.isEmpty()) {
             look();
         }
+    }
+
+    private static String silenceOf(String region) {
+        return "region " + region + " did not answer";
     }
 
     private void refuse(String message) {

@@ -1,5 +1,6 @@
 package dev.steppe.multiregion;
 
+import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
@@ -184,7 +185,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
                 move(rollout.region(), isPending ? RolloutVerb.UNSTAGE : RolloutVerb.CANCEL, cancel.reason());
             }
             case RolloutStep.Keep _ -> abandonMs = nowMs;
-            case RolloutStep.Abandon _ -> abandon(nowMs);
+            case RolloutStep.Abandon _ -> probeSuccessor();
             case RolloutStep.FailSelf _ -> move(rollout.region(), RolloutVerb.FAIL, StatusReason.PEER);
             case RolloutStep.FailOthers failure -> {
                 memory.setFailedOthers();
@@ -242,16 +243,45 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         }
     }
 
+    /** Reads the newest rollout of each region, as the pass has read only the superseded one. */
+    private void probeSuccessor() {
+        unansweredCount++;
+        intentOutbox.request(new SuccessorProbe(), id -> new RolloutIntent.Look(id, job, "", rollout.regions()));
+    }
+
     /**
-     * Fails the own region, at once if the newer version was staged here. Otherwise it may still arrive: regions are
+     * Decides whether a superseded region fails. It does not while a newer rollout that has deferred or dropped it is
+     * under way, and it does at once if the newer version was staged here. Otherwise that may still arrive: regions are
      * not read at the same instant, and a region that was cut off gets it after its return.
      */
-    private void abandon(long nowMs) {
-        abandonMs = Math.min(abandonMs, nowMs + SUCCESSOR_TICKS * settings.tickMs());
-        if (nowMs >= abandonMs) {
-            move(rollout.region(), RolloutVerb.FAIL, StatusReason.SUPERSEDED);
-        } else {
-            nextPassMs = Math.min(nextPassMs, abandonMs);
+    private final class SuccessorProbe implements IntentOutbox.ResponseHandler {
+        @Override
+        public void looked(Looked looked, long nowMs) {
+            passListener.accept(RolloutEvaluator.this);
+            unansweredCount--;
+            abandonMs = RolloutRules.goesOnWithout(rollout, looked)
+                    ? Long.MAX_VALUE
+                    : Math.min(abandonMs, nowMs + SUCCESSOR_TICKS * settings.tickMs());
+            if (nowMs >= abandonMs && !hasStagedVersion(looked)) {
+                move(rollout.region(), RolloutVerb.FAIL, StatusReason.SUPERSEDED);
+            } else if (isDirty) {
+                begin(nowMs);
+            } else {
+                nextPassMs = Math.min(nextPassMs, abandonMs);
+            }
+        }
+
+        /** A version may have arrived since the pass has read this region. */
+        private boolean hasStagedVersion(Looked looked) {
+            return looked.seen().stream()
+                    .filter(region -> region.region().equals(rollout.region()))
+                    .map(Looked.Seen::view)
+                    .anyMatch(view -> view != null && view.stagedVersion() >= 0);
+        }
+
+        @Override
+        public void answered(Answered response, long nowMs) {
+            throw Invariant.broken("a look is answered like a move, by region", response.region());
         }
     }
 

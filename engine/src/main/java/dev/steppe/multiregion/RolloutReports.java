@@ -161,7 +161,8 @@ final class RolloutReports {
             Seen regionSeen = seen.get(region);
             boolean isStopped = regionSeen != null
                     && (regionSeen.view().stopped() || regionSeen.view().version() < 0);
-            parts.add(outside(region, RegionPart.DROPPED, regionSeen, isStopped ? "" : waits.ofDropped(), nowMs));
+            String waitsFor = isStopped ? "" : waits.ofDropped(current(region, seen));
+            parts.add(outside(region, RegionPart.DROPPED, regionSeen, waitsFor, nowMs));
         }
         return new RolloutReport(job, rollout.rolloutId(), newest.version().jobVersion(), parts);
     }
@@ -188,7 +189,7 @@ final class RolloutReports {
                 .toList();
     }
 
-    private static boolean isPart(@Nullable Deployment deployment, RolloutMembership rollout) {
+    static boolean isPart(@Nullable Deployment deployment, RolloutMembership rollout) {
         RolloutMembership membership = deployment == null ? null : deployment.membership();
         return membership != null && membership.rolloutId().equals(rollout.rolloutId());
     }

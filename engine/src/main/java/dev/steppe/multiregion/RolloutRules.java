@@ -2,8 +2,11 @@ package dev.steppe.multiregion;
 
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
+import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.region.spi.RolloutEvent.Looked;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,6 +88,26 @@ final class RolloutRules {
             return new RolloutStep.FailSelf();
         }
         return status.hasStagedVersion() ? new RolloutStep.Keep() : new RolloutStep.Abandon();
+    }
+
+    /**
+     * Whether another rollout is under way without the region of {@code superseded}, and none has failed.
+     *
+     * @param newest the newest deployment of each region, of any rollout
+     */
+    static boolean goesOnWithout(RolloutMembership superseded, Looked newest) {
+        boolean isUnderWay = false;
+        for (Looked.Seen region : newest.seen()) {
+            Deployment part = region.view() == null ? null : region.view().deployment();
+            RolloutMembership other = part == null ? null : part.membership();
+            if (part == null || other == null || other.rolloutId().equals(superseded.rolloutId())) {
+                continue;
+            } else if (part.status() == DeploymentStatus.FAILED) {
+                return false;
+            }
+            isUnderWay |= !part.status().isTerminal() && !other.regions().contains(superseded.region());
+        }
+        return isUnderWay;
     }
 
     /**

@@ -17,7 +17,7 @@ sealed interface RolloutStep {
     /** A newer version has superseded the rollout, and awaits its turn here: keep the deployment until then. */
     record Keep() implements RolloutStep {}
 
-    /** The rollout is superseded, and no newer version will start here: fail, and so return to the stable version. */
+    /** The rollout is superseded, and no version is staged here: unless one is to come, fail and so roll back. */
     record Abandon() implements RolloutStep {}
 
     /** The policy fails this region with a failed one. */

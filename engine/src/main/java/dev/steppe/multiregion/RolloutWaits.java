@@ -53,11 +53,17 @@ final class RolloutWaits {
                 : "its catch-up; if that does not begin within seconds, retry";
     }
 
-    /** What a region waits for that the version no longer lists, and that still runs the job. */
-    String ofDropped() {
-        return hasFailed()
-                ? "nothing: the job stays there, as the rollout has failed"
-                : "the rollout to succeed; the job is then stopped there";
+    /** The same for a region that the version no longer lists, and that still runs the job. */
+    String ofDropped(@Nullable RegionView view) {
+        if (hasFailed()) {
+            return "nothing: the job stays there, as the rollout has failed";
+        }
+        boolean isSuccessful =
+                regions.stream().allMatch(region -> region.isDetached() || region.is(DeploymentStatus.SUCCESSFUL));
+        if (!isSuccessful) {
+            return "the rollout to succeed; the job is then stopped there";
+        }
+        return view == null ? "its connection; the job is then stopped there" : "its stop, which is under way";
     }
 
     private boolean hasFailed() {

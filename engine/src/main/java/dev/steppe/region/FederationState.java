@@ -139,6 +139,7 @@ public final class FederationState {
     private final RolloutChanges changes;
     private final PendingSubmissions submissions;
     private final GlobalStops stops;
+    private final UndeliveredAborts aborts;
     private final CatchUps catchUps;
     private final ObstacleRecorder obstacles;
     private final RegionAuthorizer authorizer = new RegionAuthorizer();
@@ -165,6 +166,7 @@ public final class FederationState {
         changes = new RolloutChanges(directory, catchUps);
         submissions = new PendingSubmissions(directory);
         stops = new GlobalStops(directory, requests, inbound::unansweredToken, timing.requestMs());
+        aborts = new UndeliveredAborts(directory, requests, inbound::unansweredToken);
     }
 
     /** Sets how the requests of other regions are checked from now on. */
@@ -182,6 +184,7 @@ public final class FederationState {
         authorizer.clear();
         newest = view;
         stops.start(view);
+        aborts.start(view);
         catchUps.start(view);
         changes.start(view, output);
     }
@@ -195,6 +198,7 @@ public final class FederationState {
         queries.clear();
         authorizer.clear();
         stops.clear();
+        aborts.clear();
         catchUps.clear();
         newest = null;
         submissions.close(
@@ -311,6 +315,7 @@ public final class FederationState {
         queries.clear();
         if (isLeading) {
             stops.start(view);
+            aborts.start(view);
             catchUps.start(view);
             changes.start(view, output);
         }
@@ -502,15 +507,7 @@ public final class FederationState {
 
     private void answered(String region, int memberId, Response response, long nowMs, FederationOutput output) {
         Pending request = requests.complete(region, memberId, response, nowMs, output);
-        if (request == null) {
-            return;
-        }
-        if (request.intentId == GlobalStops.INTENT_ID) {
-            stops.answered(request, response, newest(), nowMs, output);
-            return;
-        }
-        if (request.intentId == CatchUps.INTENT_ID) {
-            catchUps.answered(request, response, newest(), nowMs, output);
+        if (request == null || passToSender(request, response, nowMs, output)) {
             return;
         }
         if (request.isRegistration) {
@@ -537,6 +534,20 @@ public final class FederationState {
         } else {
             unknown(request, output);
         }
+    }
+
+    /** Returns false if the request is the watcher's. {@code response} is null if the request has timed out. */
+    private boolean passToSender(Pending request, @Nullable Response response, long nowMs, FederationOutput output) {
+        if (request.intentId == GlobalStops.INTENT_ID) {
+            stops.answered(request, response, newest(), nowMs, output);
+        } else if (request.intentId == UndeliveredAborts.INTENT_ID) {
+            aborts.answered(request, response, output);
+        } else if (request.intentId == CatchUps.INTENT_ID) {
+            catchUps.answered(request, response, newest(), nowMs, output);
+        } else {
+            return false;
+        }
+        return true;
     }
 
     private void denied(Pending request, RegionMessage.Denied denied, FederationOutput output) {
@@ -584,18 +595,16 @@ public final class FederationState {
         if (request.request instanceof ViewRequest) {
             onView(request.intentId, request.region, null, output);
         } else {
-            output.addEvent(new RolloutEvent.Answered(request.intentId, request.region, VerbOutcome.UNKNOWN, null, ""));
+            String detail = aborts.takeOver(request, newest(), output) ? "the abort is repeated until it does" : "";
+            output.addEvent(
+                    new RolloutEvent.Answered(request.intentId, request.region, VerbOutcome.UNKNOWN, null, detail));
         }
     }
 
     /** The time of {@link #nextDeadlineMs()} has come. */
     public void onTime(long nowMs, FederationOutput output) {
         for (Pending request : requests.expire(nowMs, output)) {
-            if (request.intentId == GlobalStops.INTENT_ID) {
-                stops.answered(request, null, newest(), nowMs, output);
-            } else if (request.intentId == CatchUps.INTENT_ID) {
-                catchUps.answered(request, null, newest(), nowMs, output);
-            } else {
+            if (!passToSender(request, null, nowMs, output)) {
                 unknown(request, output);
             }
         }
@@ -605,6 +614,9 @@ public final class FederationState {
         if (nowMs >= stops.nextDeadlineMs()) {
             stops.onTime(newest(), nowMs, output);
         }
+        if (nowMs >= aborts.nextDeadlineMs()) {
+            aborts.onTime(newest(), nowMs, output);
+        }
         if (nowMs >= catchUps.nextDeadlineMs()) {
             catchUps.onTime(newest(), nowMs, output);
         }
@@ -612,7 +624,8 @@ public final class FederationState {
 
     /** Log time of the next call to {@link #onTime}; {@code Long.MAX_VALUE} = none. */
     public long nextDeadlineMs() {
-        long deliveryMs = Math.min(stops.nextDeadlineMs(), catchUps.nextDeadlineMs());
+        long deliveryMs =
+                Math.min(stops.nextDeadlineMs(), Math.min(aborts.nextDeadlineMs(), catchUps.nextDeadlineMs()));
         return Math.min(requests.nextDeadlineMs(), Math.min(authorizer.nextDeadlineMs(), deliveryMs));
     }
 }

@@ -63,7 +63,7 @@ final class OperatorCommandTest {
     @ParameterizedTest
     @CsvSource({
         "APPLIED, ALREADY, ''",
-        "UNKNOWN, REFUSED, region a did not answer; region b refused: why",
+        "UNKNOWN, REFUSED, 'region a did not answer, so why; region b refused: why'",
         "APPLIED, SUPERSEDED, region b refused: why"
     })
     void reportsOnceEveryRegionHasAnswered(VerbOutcome ofA, VerbOutcome ofB, String problems) {

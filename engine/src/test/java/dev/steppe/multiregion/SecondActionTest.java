@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.AbortIntent;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Multiregion;
@@ -298,6 +299,108 @@ final class SecondActionTest {
         assertFalse(world.region("b").view().job(WorldJobs.APP).stopped());
     }
 
+    @ParameterizedTest
+    @CsvSource({"release, v2", "abort, v0"})
+    void aDeferredRegionKeepsASupersededVersionUntilTheNewerRolloutHasEnded(String verb, String release) {
+        register();
+        String first = awaitingApproval("v1");
+        world.cutOff.add("a");
+        world.submit("b", app("v2", Approval.FIRST, OnFailure.DEFAULT), deferring("a"));
+        world.runFor(60_000);
+        world.cutOff.clear();
+        world.runFor(HOUR_MS);
+        assertEquals(List.of("v1", "v2", "v0"), releases());
+
+        command("b", verb, Map.of());
+        world.runFor(60_000);
+
+        assertEquals(List.of(release, release, release), releases());
+        assertEquals(
+                verb.equals("abort") ? DeploymentStatus.FAILED : DeploymentStatus.CANCELLED,
+                world.part("a", first).status());
+    }
+
+    @Test
+    void aDeferredRegionGivesUpASupersededVersionWhenTheNewerRolloutFailsAnywhere() {
+        register();
+        awaitingApproval("v1");
+        world.cutOff.add("a");
+        world.region("c").worker.broken.add("v2");
+        world.submit("b", app("v2", Approval.NONE, OnFailure.DEFAULT), deferring("a"));
+        world.runFor(60_000);
+        world.cutOff.clear();
+        world.runFor(60_000);
+
+        assertEquals(List.of("v0", "v2", "v0"), releases());
+    }
+
+    @Test
+    void aDroppedRegionKeepsASupersededVersionWhileTheNewerRolloutIsUnderWay() {
+        register();
+        awaitingApproval("v1");
+        RolloutStrategy strategy = stable().multiregion().strategy();
+        submit(WorldJobs.with(strategy, WorldJobs.app("v2", List.of("b", "c"), 1, OnFailure.FAIL_ALL, true)));
+        world.runFor(HOUR_MS);
+
+        assertEquals(List.of("v1", "v2", "v0"), releases());
+    }
+
+    /** A new leader has never read the region that is cut off. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void anAbortReachesARegionThatWasCutOff(boolean isElectedBefore, boolean isElectedAfter) {
+        register();
+        String rollout = awaitingApproval("v1");
+        world.cutOff.add("a");
+        electInB(isElectedBefore);
+        assertEquals(
+                "region a did not answer, so the abort is repeated until it does",
+                command("b", "abort", Map.of()).refusal());
+        electInB(isElectedAfter);
+        world.runFor(HOUR_MS);
+
+        world.cutOff.clear();
+        world.runFor(10_000);
+
+        assertEquals(StatusReason.OPERATOR, world.part("a", rollout).reason());
+        assertEquals(List.of("v0", "v0", "v0"), releases());
+        assertEquals(List.of(), AbortIntent.TABLE.keys(world.region("b").view()));
+    }
+
+    private void electInB(boolean isElected) {
+        if (isElected) {
+            world.loseLeader(world.region("b"));
+            world.runFor(1_000);
+        }
+    }
+
+    @Test
+    void anAbortOfOtherRegionsAloneLeavesARegionThatWasCutOff() {
+        register();
+        awaitingApproval("v1");
+        world.cutOff.add("a");
+        command("b", "abort", Map.of("region", "b"));
+        world.cutOff.clear();
+        world.runFor(HOUR_MS);
+
+        assertEquals(List.of("v1", "v0", "v0"), releases());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hold", "release"})
+    void anotherCommandNamesARegionThatWasNeverReadAndIsNotRepeated(String verb) {
+        register();
+        String rollout = awaitingApproval("v1");
+        world.cutOff.add("a");
+        electInB(true);
+
+        assertEquals("region a did not answer", command("b", verb, Map.of()).refusal());
+        world.cutOff.clear();
+        world.runFor(60_000);
+
+        assertTrue(world.part("a", rollout).isBaking());
+    }
+
     @Test
     void aDeferredRegionDoesNotCatchUpWithAVersionThatOnlyAnOperatorHasKept() {
         register();
@@ -395,6 +498,18 @@ final class SecondActionTest {
         RegionPart dropped = command("status", Map.of()).report().regions().get(2);
         assertEquals("b dropped", dropped.region() + " " + dropped.status());
         assertEquals("the rollout to succeed; the job is then stopped there", dropped.waitsFor());
+    }
+
+    @Test
+    void aDroppedRegionThatIsCutOffWaitsForItsConnection() {
+        register();
+        world.cutOff.add("b");
+        submit(WorldJobs.app("v1", List.of("a", "c"), 1, OnFailure.DEFAULT, true));
+        world.runFor(60_000);
+
+        assertEquals(
+                "its connection; the job is then stopped there",
+                command("status", Map.of()).report().regions().get(2).waitsFor());
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.steppe.leader.retention;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.AbortIntent;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.FederatedRegion;
 import dev.steppe.keyvalue.KeyValueTable;
@@ -25,6 +26,7 @@ final class KeyValueGrowth {
             Tables.SIGNING_KEYS,
             RolloutGrant.TABLE,
             RolloutObstacle.TABLE,
+            AbortIntent.TABLE,
             SkippedLaunch.TABLE,
             VariableLock.TABLE,
             FederatedRegion.TABLE,
