@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record AbortIntent(long version, String tokenHash) {
     /** The region that is to fail its deployment of the rollout. */
-    public record Key(JobKey job, String region, String rolloutId) {
+    public record Key(JobKey job, String region, String rolloutId) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return text().compareTo(other.text());
+        }
+
         private String text() {
             return KeyCodec.ofJob(job) + region + ":" + KeyCodec.escaped(rolloutId);
         }

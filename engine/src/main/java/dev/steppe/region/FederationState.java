@@ -541,7 +541,7 @@ public final class FederationState {
         if (request.intentId == GlobalStops.INTENT_ID) {
             stops.answered(request, response, newest(), nowMs, output);
         } else if (request.intentId == UndeliveredAborts.INTENT_ID) {
-            aborts.answered(request, response, output);
+            aborts.answered(request, response, newest(), nowMs, output);
         } else if (request.intentId == CatchUps.INTENT_ID) {
             catchUps.answered(request, response, newest(), nowMs, output);
         } else {

@@ -58,12 +58,15 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
         return command instanceof Command.MoveRollout move ? moveDenial(move) : NOTHING_GRANTED;
     }
 
-    /** Users cause probes only. A watcher that names a rollout has a part in it, and must learn if it is missing. */
+    /**
+     * A probe comes from a user, or from a superseded region. A watcher that names a rollout has a part in it, and must
+     * learn if it is missing.
+     */
     private String lookDenial(ViewRequest look) {
         JobKey job = look.job();
         boolean isAbsent = view.job(job) == null && view.deploymentsOfJob(job).isEmpty();
         boolean namesRollout = !look.rolloutId().isEmpty() && !look.rolloutId().equals(ViewRequest.NEWEST_STARTED);
-        return isAbsent || namesRollout || sharesJob(job)
+        return isAbsent || namesRollout || sharesJob(job) || isDropped(job)
                 ? ""
                 : tokenDenial(rights -> rights.allowsAnything(Capability.Scope.NAMESPACE, job.namespace()));
     }
@@ -126,6 +129,13 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
         return (current != null && listsSender(current.spec()))
                 || (staged != null && listsSender(staged.spec()))
                 || isGranted(RegionViews.rolloutDeployment(view, job, ""));
+    }
+
+    /** Whether the newest rollout drops the sender, which keeps its own version until that rollout has ended. */
+    private boolean isDropped(JobKey job) {
+        Deployment newest = RegionViews.rolloutDeployment(view, job, "");
+        RolloutMembership rollout = newest == null ? null : newest.membership();
+        return rollout != null && rollout.formerRegions().contains(from);
     }
 
     private boolean listsSender(Job spec) {

@@ -3,22 +3,25 @@ package dev.steppe.region;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.MoveRollout;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.keyvalue.AbortIntent;
 import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.PendingRequests.Pending;
 import dev.steppe.region.RegionMessage.CommandRequest;
+import dev.steppe.region.RegionMessage.CommandResponse;
+import dev.steppe.region.RegionMessage.Denied;
+import dev.steppe.region.RegionMessage.JobRequest;
 import dev.steppe.region.RegionMessage.Response;
 import dev.steppe.state.StateView;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +35,16 @@ final class UndeliveredAborts {
     /** In place of an intent of the watcher, marks the requests of this class. */
     static final long INTENT_ID = Long.MIN_VALUE + 2;
 
+    /** The pause after a denial, in which the other region may get its copy of the token. */
+    private static final long DENIED_RETRY_MS = 5_000;
+
     private final RegionDirectory directory;
     private final PendingRequests requests;
     private final LongSupplier proposalTokens;
     /** Each abort is either due, or has a request in flight. Look-up only. */
     private final Map<AbortIntent.Key, AbortIntent> aborts = new HashMap<>();
 
-    private final Queue<AbortIntent.Key> due = new ArrayDeque<>();
+    private final DeadlineQueue<AbortIntent.Key> due = new DeadlineQueue<>();
 
     UndeliveredAborts(RegionDirectory directory, PendingRequests requests, LongSupplier proposalTokens) {
         this.directory = directory;
@@ -89,41 +95,55 @@ final class UndeliveredAborts {
 
     private void add(AbortIntent.Key key, AbortIntent intent) {
         if (aborts.put(key, intent) == null) {
-            due.add(key);
+            due.set(key, 0);
         }
     }
 
     long nextDeadlineMs() {
-        return due.isEmpty() ? Long.MAX_VALUE : 0;
+        return due.nextMs();
     }
 
     void onTime(StateView view, long nowMs, FederationOutput output) {
-        for (AbortIntent.Key key = due.poll(); key != null; key = due.poll()) {
+        for (AbortIntent.Key key : due.takeDue(nowMs)) {
             if (directory.isKnown(key.region()) && !directory.isOwn(key.region())) {
-                send(key, view, nowMs, output);
+                send(key, Objects.requireNonNull(aborts.get(key)).version(), view, nowMs, output);
             } else {
                 finish(key, output); // The region has left the federation.
             }
         }
     }
 
-    private void send(AbortIntent.Key key, StateView view, long nowMs, FederationOutput output) {
-        AbortIntent intent = Objects.requireNonNull(aborts.get(key));
+    private void send(AbortIntent.Key key, long version, StateView view, long nowMs, FederationOutput output) {
         Command abort = new MoveRollout(
-                RolloutVerb.FAIL, key.rolloutId(), key.job(), intent.version(), StatusReason.OPERATOR, directory.own());
-        String token = RegionRights.vouched(intent.tokenHash(), view);
+                RolloutVerb.FAIL, key.rolloutId(), key.job(), version, StatusReason.OPERATOR, directory.own());
+        String token =
+                RegionRights.vouched(Objects.requireNonNull(aborts.get(key)).tokenHash(), view);
         requests.open(key.region(), INTENT_ID, false, id -> new CommandRequest(id, abort, token), nowMs, output);
     }
 
-    /** The response to a request of this class; null if it timed out. A refusal or a denial is final too. */
-    void answered(Pending request, @Nullable Response response, FederationOutput output) {
-        MoveRollout move = (MoveRollout) ((CommandRequest) request.request).command();
+    /** The response to a request of this class; null if it timed out. {@code view} is the newest of this region. */
+    void answered(Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
+        CommandRequest sent = (CommandRequest) request.request;
+        MoveRollout move = (MoveRollout) sent.command();
         AbortIntent.Key key = new AbortIntent.Key(move.job(), request.region, move.rolloutId());
+        Deployment part = response instanceof CommandResponse done && done.view() != null
+                ? done.view().deployment()
+                : null;
         if (response == null) {
-            due.add(key);
+            due.set(key, nowMs);
+        } else if (response instanceof Denied && mayBeReplicatedLater(sent.tokenHash())) {
+            due.set(key, nowMs + DENIED_RETRY_MS);
+        } else if (part != null && !part.status().isTerminal() && part.version().jobVersion() < move.version()) {
+            // Rollbacks have raised the number of the version in the regions that the command could read.
+            send(key, part.version().jobVersion(), view, nowMs, output);
         } else {
             finish(key, output);
         }
+    }
+
+    /** Whether this region still had the token. The garbage collector deletes a token that has expired. */
+    private static boolean mayBeReplicatedLater(String tokenHash) {
+        return !tokenHash.isEmpty() && !tokenHash.equals(JobRequest.DELETED_TOKEN);
     }
 
     /** If the deletion is lost, the next leader repeats the abort once more. */

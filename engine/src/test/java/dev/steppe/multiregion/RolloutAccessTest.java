@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.AbortIntent;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.StopIntent;
 import dev.steppe.model.acl.AclPolicy;
@@ -16,7 +17,12 @@ import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.OnFailure;
+import dev.steppe.model.job.RolloutStrategy;
+import dev.steppe.model.job.RolloutStrategy.Approval;
+import dev.steppe.model.job.RolloutStrategy.Commit;
+import dev.steppe.model.job.RolloutStrategy.Waiting;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutVerb;
@@ -29,6 +35,8 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Each region checks a global token against its own tables, and the rollout then goes on without it. Regions {@code a}
@@ -253,6 +261,47 @@ final class RolloutAccessTest {
         world.cutOff.clear();
         world.runUntil("confirmed", () -> refusalsIn("a").isEmpty());
         assertTrue(isStopped("b"));
+    }
+
+    @Test
+    void aDroppedRegionReadsTheRolloutThatDropsItAndSoKeepsItsVersion() {
+        putToken(GUARDED, GLOBAL, 0);
+        awaitSuccess(started(submit("a", "v0", TWO)), TWO);
+        String superseded = awaitingApproval("v1", TWO);
+
+        awaitingApproval("v2", List.of("b"));
+        world.runFor(60_000);
+
+        assertEquals(DeploymentStatus.RUNNING, world.part("a", superseded).status());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeniedAbortIsRepeatedWhileTheSenderHasItsToken(boolean isDeleted) {
+        putToken(GUARDED, GLOBAL, 0);
+        String rollout = awaitingApproval("v0", TWO);
+        world.cutOff.add("a");
+        responseTo(world.command("b", "abort", Collections.emptySortedMap()));
+        deleteToken(isDeleted ? TWO : List.of("a"));
+        world.cutOff.clear();
+        world.runFor(60_000);
+
+        putToken(TWO, GLOBAL, 0);
+        world.runFor(60_000);
+
+        assertEquals(
+                isDeleted ? DeploymentStatus.RUNNING : DeploymentStatus.FAILED,
+                world.part("a", rollout).status());
+        assertEquals(List.of(), AbortIntent.TABLE.keys(world.region("b").view()));
+    }
+
+    private String awaitingApproval(String release, List<String> regions) {
+        RolloutStrategy approved = new RolloutStrategy(
+                1, OnFailure.DEFAULT, Waiting.DEFAULT, Waiting.DEFAULT, 0, Approval.FIRST, Commit.FAST);
+        Job job = WorldJobs.with(approved, WorldJobs.app(release, regions, 1, OnFailure.DEFAULT, true));
+        String rollout = started(world.submit("b", job));
+        world.runUntil("complete", () -> world.part(regions.getFirst(), rollout).isBaking());
+        return rollout;
     }
 
     @Test

@@ -367,6 +367,30 @@ final class SecondActionTest {
         assertEquals(List.of(), AbortIntent.TABLE.keys(world.region("b").view()));
     }
 
+    /** Region b has rolled back while the version was staged, and so has the higher number. */
+    @Test
+    void anAbortReachesARegionInWhichTheVersionHasALowerNumber() {
+        register();
+        world.region("b").worker.isOnHold = true;
+        List<String> two = List.of("a", "b");
+        submit(WorldJobs.app("v1", two, 1, OnFailure.DEFAULT, true));
+        world.runUntil("b has started", () -> world.region("b").release().equals("v1"));
+        RolloutStrategy approved =
+                app("v2", Approval.FIRST, OnFailure.DEFAULT).multiregion().strategy();
+        String rollout = submit(WorldJobs.with(approved, WorldJobs.app("v2", two, 1, OnFailure.DEFAULT, true)));
+        world.runFor(HOUR_MS);
+        assertTrue(world.part("a", rollout).version().jobVersion()
+                < world.part("b", rollout).version().jobVersion());
+        world.cutOff.add("a");
+        electInB(true);
+        command("b", "abort", Map.of());
+
+        world.cutOff.clear();
+        world.runFor(10_000);
+
+        assertEquals(StatusReason.OPERATOR, world.part("a", rollout).reason());
+    }
+
     private void electInB(boolean isElected) {
         if (isElected) {
             world.loseLeader(world.region("b"));
