@@ -62,6 +62,7 @@ final class JobReservation {
     private int lateCount;
 
     private boolean hasBusySpare;
+    private boolean lacksSlots;
     private boolean hasIdleNode;
     /** On how many of its nodes it was not known when they are free. */
     private int unknownCount;
@@ -500,6 +501,7 @@ final class JobReservation {
     void setMargin(SlotSearch.Margin margin) {
         lateCount = margin.lateCount();
         hasBusySpare = margin.hasBusySpare();
+        lacksSlots = margin.lacksSlots();
     }
 
     /** Notes that the node has freed something; returns whether a new plan may be better by now. */
@@ -570,11 +572,14 @@ final class JobReservation {
         return parts.reader().feasibility(needs, parts.view()).meetsRequirements(ordinal);
     }
 
-    /** How many more slots the node has before the last start, as far as they are missing. */
+    /** How many more slots the node has before the last start, or at any time if the waiter lacks slots. */
     private int soonerCount(Demand.Needs needs, int ordinal, NodeAmounts taken, Horizon horizon) {
         NodeAmounts each = needs.amounts().on(ordinal, parts.view());
         NodeAmounts need = taken.plus(each);
         long startMs = horizon.startMs(ordinal, need);
+        if (lacksSlots && count == plannedCount) {
+            return startMs < Ending.NEVER && meetsRequirements(needs, ordinal) ? 1 : 0;
+        }
         // A single allocation that fits now gets a grant.
         boolean isGranted = count == 1
                 && startMs <= horizon.nowMs()

@@ -56,10 +56,14 @@ final class SlotSearch {
      *
      * @param lateCount so many more slots must be free before the start, or it stays
      * @param hasBusySpare whether a slot that is not held is free in time, and could replace one that becomes idle
+     * @param lacksSlots whether the nodes had fewer slots than were wanted, so that a further one helps however late
      */
-    record Margin(int lateCount, boolean hasBusySpare) {
+    record Margin(int lateCount, boolean hasBusySpare, boolean lacksSlots) {
         /** Any change may help. */
-        static final Margin NONE = new Margin(1, true);
+        static final Margin NONE = new Margin(1, true, false);
+
+        /** Any further slot helps. */
+        static final Margin SHORT = new Margin(1, true, true);
     }
 
     /**
@@ -120,6 +124,7 @@ final class SlotSearch {
             chosen.add(takeNext());
         }
         lastMs = chosen.isEmpty() ? Ending.NEVER : chosen.get(chosen.size() - 1).startMs;
+        margin = chosen.size() < count ? Margin.SHORT : Margin.NONE;
         boolean needsAll = demand.isAllAtOnce() && !needs.isOnePerNode() && !demand.waiter.replaces();
         isBehindOthers = reservedCount >= (needsAll ? Math.max(1, count - chosen.size()) : 1);
         boolean startsAtOnce = demand.isAllAtOnce() && demand.waiter.demands.size() == 1;
@@ -133,7 +138,8 @@ final class SlotSearch {
                 chosen.add(takeNext());
             }
             chosen.sort(Comparator.comparingLong(offer -> -offer.startMs)); // stable
-            margin = new Margin(lateCount, chosen.size() > count && chosen.get(count).startMs > horizon.nowMs());
+            boolean hasBusySpare = chosen.size() > count && chosen.get(count).startMs > horizon.nowMs();
+            margin = new Margin(lateCount, hasBusySpare, false);
             offers.addAll(chosen.subList(count, chosen.size()));
             chosen = chosen.subList(0, count);
         }

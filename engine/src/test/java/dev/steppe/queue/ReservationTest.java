@@ -86,6 +86,23 @@ final class ReservationTest {
     }
 
     @Test
+    void alsoHoldsABusyNodeThatIsOpenedIfItLacksNodes() {
+        world.reserve(AT_ONCE);
+        world.register(node("b", 2));
+        world.run(batch("half", 1, 1));
+        world.apply(new Command.SetEligibility(List.of("b"), NodeRow.Eligibility.INELIGIBLE));
+        world.register(node("a", 2));
+        world.run(batch("whole", 1, 2), batch("large", 5, 2));
+        assertEquals(Map.of("a", "large"), world.reservations());
+
+        world.apply(new Command.SetEligibility(List.of("b"), NodeRow.Eligibility.ELIGIBLE));
+        world.run(batch("small", 1, 1));
+
+        assertEquals(Map.of("a", "large", "b", "large small"), world.reservations());
+        assertEquals(Set.of("half", "whole"), world.running());
+    }
+
+    @Test
     void movesWithoutTimeLimitsWhenAJobAheadReservesItsNode() {
         world.reserve(AT_ONCE);
         world.register(node("a", 2).withMeta("rack", "a"));
