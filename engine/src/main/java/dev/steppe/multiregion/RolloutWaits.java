@@ -74,7 +74,9 @@ final class RolloutWaits {
         RolloutMembership membership = deployment.membership();
         long untilMs = membership == null ? 0 : membership.stallByMs();
         if (untilMs == RolloutMembership.UNAPPROVED_MS) {
-            return "an approval: release it, or abort";
+            String failed = names(other -> other.is(DeploymentStatus.FAILED));
+            return "an approval" + (failed.isEmpty() ? "" : ", although " + failed + " failed")
+                    + ": release it, or abort";
         }
         if (untilMs != 0) {
             return "the time for which it has to stay healthy";

@@ -408,6 +408,9 @@ final class SecondActionTest {
         world.runFor(HOUR_MS);
 
         assertEquals(List.of("v1", "v0", "v0"), releases());
+        assertEquals(
+                "an approval, although b, c failed: release it, or abort",
+                command("status", Map.of()).report().regions().getFirst().waitsFor());
     }
 
     @ParameterizedTest

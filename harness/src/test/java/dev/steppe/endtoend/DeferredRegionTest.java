@@ -83,6 +83,23 @@ final class DeferredRegionTest {
     }
 
     @Test
+    void aRetryInARegionThatNeverStartedTheVersionGoesToTheFirstRegion() throws Exception {
+        // East has no node, so the rollout stays there.
+        federation.start(agents, "east", "");
+        federation.start(agents, "west", "");
+        federation.awaitLinks();
+        send(east, "", "PUT", "/v1/jobs", JOB.formatted("", "shop", "1"));
+        federation.awaitRows("west", "shop", "east running nothing 0/1", "west pending nothing 0/0");
+        federation.steppe("west", "rollout abort shop").endedWith(0);
+
+        ApiClient.Reply lacking = west.send("PUT", "/v1/rollout/shop/retry", "{\"DeferredRegions\": [\"east\"]}");
+        assertTrue(lacking.text().contains("is not kept in region west"), lacking.text());
+        send(west, "", "PUT", "/v1/rollout/shop/retry", "{}");
+
+        Eventually.equal(List.of("running", "pending"), () -> statuses("shop"));
+    }
+
+    @Test
     void aRegionWithAclsCatchesUpOnlyWhileTheTokenOfTheSubmissionIsValid() throws Exception {
         startWithAcls("east");
         AgentProcess lost = startWithAcls("west");

@@ -514,14 +514,17 @@ public final class ApiServer implements AutoCloseable {
             Forwarding.requireHere(routed.route(), routed.call());
             respond(routed, exchange);
         } catch (ServedElsewhere elsewhere) {
-            forwarding.to(elsewhere.destination(), routed.call().region(), routed.route(), routed.request(), exchange);
+            forward(elsewhere, routed, exchange);
         }
+    }
+
+    private void forward(ServedElsewhere elsewhere, Routed routed, Exchange exchange) {
+        forwarding.to(elsewhere.destination(), routed.call().region(), routed.route(), routed.request(), exchange);
     }
 
     private void respond(Routed routed, Exchange exchange) {
         Endpoint endpoint = routed.route().endpoint();
         Call call = routed.call();
-        List<String> warnings = routed.warnings();
         if (endpoint instanceof Route.Read read) {
             reads.respond(read, call, routed.request(), routed.readIndex(), exchange);
         } else if (endpoint instanceof Route.Report report) {
@@ -534,9 +537,9 @@ public final class ApiServer implements AutoCloseable {
                     .whenComplete(
                             (response, fault) -> exchange.respond(fault == null ? response : Responses.refusal(fault)));
         } else if (endpoint instanceof Route.Fetch fetch) {
-            respond(fetch.fetch().apply(call).thenApply(body -> new Written(0, body)), call, warnings, exchange);
+            respond(fetch.fetch().apply(call).thenApply(body -> new Written(0, body)), routed, exchange);
         } else if (endpoint instanceof Route.Write write) {
-            respond(write.write().apply(call), call, warnings, exchange);
+            respond(write.write().apply(call), routed, exchange);
         } else if (endpoint instanceof Route.Streaming streaming) {
             streaming.start().begin(call, exchange);
         } else if (endpoint instanceof Route.Bulk bulk) {
@@ -554,8 +557,16 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    private static void respond(CompletionStage<Written> outcome, Call call, List<String> warnings, Exchange exchange) {
-        outcome.whenComplete((written, fault) -> exchange.respond(
-                fault == null ? Responses.written(written, call.query(), warnings) : Responses.refusal(fault)));
+    /** A route may learn only from a read that another agent has to serve the request. */
+    private void respond(CompletionStage<Written> outcome, Routed routed, Exchange exchange) {
+        outcome.whenComplete((written, fault) -> {
+            if (fault == null) {
+                exchange.respond(Responses.written(written, routed.call().query(), routed.warnings()));
+            } else if (fault.getCause() instanceof ServedElsewhere elsewhere) {
+                forward(elsewhere, routed, exchange);
+            } else {
+                exchange.respond(Responses.refusal(fault));
+            }
+        });
     }
 }

@@ -182,7 +182,10 @@ public final class RolloutRoutes {
         return "";
     }
 
-    /** The version of the newest rollout. A region that never started it does not keep it; the first one does. */
+    /**
+     * The version of the newest rollout. A region that never started it does not keep it, and asks the first region
+     * that is not deferred.
+     */
     private CompletionStage<Written> retry(Call call, StateView view) {
         Deployment newest = null;
         for (Deployment deployment : view.deploymentsOfJob(call.job())) {
@@ -205,9 +208,13 @@ public final class RolloutRoutes {
         }
         long version = newest.version().jobVersion();
         Region region = call.region();
-        if (copy(region, call.job(), version) == null
-                && !region.name().equals(rollout.regions().get(0))) {
-            region = call.regions().named(rollout.regions().get(0));
+        RolloutOptions options = RolloutRequests.options(call, region);
+        if (copy(region, call.job(), version) == null) {
+            region = call.regions()
+                    .named(rollout.regions().stream()
+                            .filter(name -> !options.deferredRegions().contains(name))
+                            .findFirst()
+                            .orElse(region.name()));
         }
         return submit(call, region, version, checkIndexes, RolloutRequests.options(call, region));
     }
