@@ -107,11 +107,13 @@ final class DeploymentCommands {
                 others);
     }
 
+    /** A canary that was found healthy does not count while its check fails, which is stored from level 5 on. */
     private static int healthyCount(EntryTx entry, GroupState group) {
         int healthy = 0;
         for (AllocationId id : group.canaries().placed()) {
             Allocation row = entry.state().allocation(id);
-            healthy += row != null && !row.isTerminal() && row.status().health() == Health.HEALTHY ? 1 : 0;
+            boolean isHealthy = row != null && !row.isTerminal() && row.status().health() == Health.HEALTHY;
+            healthy += isHealthy && !entry.state().isFailing(id) ? 1 : 0;
         }
         return healthy;
     }

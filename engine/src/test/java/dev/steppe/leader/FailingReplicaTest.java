@@ -59,6 +59,27 @@ final class FailingReplicaTest {
     }
 
     @Test
+    void aCanaryIsPromotedOnlyOnceItHasRecovered() {
+        run(5, 1);
+        TaskGroup group =
+                TaskGroup.of("g", 1, Task.of("t", "exec", 200, 64)).withUpdate(Update.DEFAULT.withCanary(1, false));
+        log.submit(Job.of("web", group));
+        server.pass(2_000);
+        Command promote = new Command.PromoteDeployment(
+                log.view().deploymentsOfJob(WEB).getLast().id(), List.of());
+
+        report(1, true);
+        server.post(new GatewayMessage.Propose(2, promote));
+        server.pass(2_000);
+        assertInstanceOf(GatewayMessage.Refused.class, server.response());
+
+        report(1, false);
+        server.post(new GatewayMessage.Propose(3, promote));
+        server.pass(2_000);
+        assertEquals(List.of(200), sizes());
+    }
+
+    @Test
     void anUpdateReplacesItFirst() {
         run(5, 2);
         report(1, true);
