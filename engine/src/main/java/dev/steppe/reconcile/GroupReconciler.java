@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -579,8 +580,7 @@ final class GroupReconciler extends GroupStep {
         boolean isBeside = update.isCanarying() && !isCanary && !context.isHalted();
         JobVersion version = isBeside ? members.serving().versionFor(previous) : update.version();
         if (previous != null
-                && isMoved
-                && !isDownAndGivenUp(previous)
+                && (isMoved ? !isDownAndGivenUp(previous) : !isBeside && keepsVersionWhenForcedOut(previous, item))
                 && input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
             // A move is no update: it must not put an untried or failed version in the place of one that serves.
             version = Objects.requireNonNullElse(input.versionOf(previous.origin()), version);
@@ -596,6 +596,24 @@ final class GroupReconciler extends GroupStep {
                 item.cause() == Cause.RESCHEDULED,
                 next != null && isMoved ? next.toNodeId() : "",
                 item.count());
+    }
+
+    /**
+     * Whether the allocation had to leave its node without a move, as at the deadline of a drain, while the current
+     * version is paused or has failed. A job of several regions keeps only its stable version in this way.
+     */
+    private boolean keepsVersionWhenForcedOut(Allocation previous, Item item) {
+        JobVersion own = input.versionOf(previous.origin());
+        Deployment current = context.current();
+        return current != null
+                && (current.status() == DeploymentStatus.PAUSED || context.isFailed())
+                && !context.isHalted()
+                && !previous.origin().canary()
+                && (item.cause() == Cause.MIGRATED
+                        || (item.cause() == Cause.LOST
+                                && previous.status().cause().movesWork()))
+                && own != null
+                && (job.spec().multiregion() == null || own.equals(input.stable()));
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.steppe.move.MoveRules;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.move.StoredMove;
 import dev.steppe.move.StoredMove.Phase;
+import dev.steppe.state.AllocationCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +20,24 @@ final class MoveCheck {
         return isOfMove(context, row, Phase.PLACING_BESIDE);
     }
 
-    /** Whether place {@code row} is the successor of a move, and runs the version of its predecessor. */
+    /**
+     * Whether place {@code row} runs the version of its predecessor, and may: it is the successor of a move, or the
+     * predecessor had to leave its node while the current version is paused or has failed.
+     */
     static boolean keepsVersion(PlanContext context, int row) {
-        AllocationId previous = context.view().hasMoves() ? context.places().previous(row) : null;
-        return previous != null
-                && context.view().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)
-                && (isOfMove(context, row, Phase.PLACING_BESIDE) || isOfMove(context, row, Phase.PLACING_INSTEAD))
-                && context.allocations().known(previous).origin().jobVersion()
-                        == context.places().jobVersion(row);
+        AllocationId previous = context.places().previous(row);
+        if (previous == null || !context.view().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            return false;
+        }
+        boolean isMoved = isOfMove(context, row, Phase.PLACING_BESIDE) || isOfMove(context, row, Phase.PLACING_INSTEAD);
+        if (!isMoved && !context.isPausedOrFailed()) {
+            return false;
+        }
+        AllocationCursor old = context.allocations().known(previous);
+        return old.origin().jobVersion() == context.places().jobVersion(row)
+                && (isMoved
+                        || old.transition().migrate()
+                        || old.status().cause().movesWork());
     }
 
     private static boolean isOfMove(PlanContext context, int row, Phase phase) {

@@ -19,6 +19,7 @@ import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.AllocationCursor;
@@ -214,6 +215,14 @@ final class PlanContext {
      */
     boolean isHalted() {
         return FailedVersions.isHalted(job(), planned.latest(), view);
+    }
+
+    /** Whether the latest deployment of the current version is paused, or has failed without halting the version. */
+    boolean isPausedOrFailed() {
+        Deployment last = planned.latest();
+        return last != null
+                && (last.status() == DeploymentStatus.PAUSED
+                        || (last.status() == DeploymentStatus.FAILED && !isHalted()));
     }
 
     /** The state of the group in the latest deployment of the current version, or null. */

@@ -149,7 +149,7 @@ final class PlanningTest {
         jobs.set(0, jobs.get(0).withType(JobType.BATCH));
         assertEquals(
                 "nodes in use: 4 before, 2 after; held back: j0.g[0]:"
-                        + " only services whose migrate limits allow it are rebalanced",
+                        + " only services whose migrate limits allow it are rebalanced, or drained before the deadline",
                 Planning.of(nodes(4), on(jobs, 0, 1, 2, 3, 3))
                         .rebalance(RebalanceGoal.compact(), 9)
                         .summary());

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A drain moves services: it secures the place of each successor first, and says what it waits for. */
@@ -271,6 +272,26 @@ final class DrainMovesTest extends MoveScene {
         manual.start("web");
 
         assertNotEquals("b", live("web", 1).nodeId());
+        assertEquals(100, live("web", 1).resources().cpuMhz());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void keepsTheVersionThatServesAtTheDeadline(boolean isPaused, boolean hasRoomAtOnce) {
+        exclude("c", "d");
+        Job first =
+                movingAtOnce(0, Job.of("web", TaskGroup.of("g", 2, sized(100)).withUpdate(Update.DEFAULT)));
+        adopt(first, "a", "b");
+        manual.submit(first.withGroups(List.of(first.groups().getFirst().withTasks(List.of(sized(200))))));
+        manual.must(isPaused ? engine().pause(first.key()) : engine().fail(first.key()));
+        manual.must(engine().setEligibility("a", hasRoomAtOnce ? Eligibility.ELIGIBLE : Eligibility.INELIGIBLE));
+
+        manual.must(engine().drain("b", DrainSpec.within(MOMENT)));
+        idle(Duration.ofMinutes(1));
+        manual.must(engine().setEligibility("a", Eligibility.ELIGIBLE));
+        idle(MOMENT);
+
+        assertEquals("a", live("web", 1).nodeId());
         assertEquals(100, live("web", 1).resources().cpuMhz());
     }
 

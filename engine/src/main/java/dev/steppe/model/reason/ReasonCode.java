@@ -284,8 +284,10 @@ public final class ReasonCode {
     public static final ReasonCode UPDATE_UNFINISHED =
             declare("update-unfinished", 4, "an update of its job is not finished");
     public static final ReasonCode JOB_HELD = declare("job-held", 4, "its job is held, and would start no successor");
-    public static final ReasonCode NOT_MIGRATABLE =
-            declare("not-migratable", 4, "only services whose migrate limits allow it are rebalanced");
+    public static final ReasonCode NOT_MIGRATABLE = declare(
+            "not-migratable",
+            4,
+            "only services whose migrate limits allow it are rebalanced, or drained before the deadline");
     public static final ReasonCode SOURCE_NOT_READY = declare("source-not-ready", 4, "its node is not ready");
     public static final ReasonCode NOT_RECONNECTED = declare("not-reconnected", 4, "it has not reconnected yet");
     public static final ReasonCode MOVE_CANCELED = declare("move-canceled", 4, "it was canceled");
