@@ -33,8 +33,10 @@ public record QueuePosition(int priority, double sizeMs, long firstEvalId) imple
     public static QueuePosition of(Evaluation evaluation, @Nullable JobVersion job) {
         long sinceId = evaluation.blockage().since().evalId();
         long firstEvalId = sinceId == 0 ? evaluation.id() : sinceId;
-        boolean isSubmittedEarlier = job != null && job.indexes().jobModifyIndex() < Evaluation.indexOf(firstEvalId);
-        return new QueuePosition(priorityOf(evaluation, job), isSubmittedEarlier ? atSubmissionOf(job) : firstEvalId);
+        if (job != null && job.indexes().jobModifyIndex() < Evaluation.indexOf(firstEvalId)) {
+            firstEvalId = atSubmissionOf(job);
+        }
+        return new QueuePosition(priorityOf(evaluation, job), firstEvalId);
     }
 
     /**
