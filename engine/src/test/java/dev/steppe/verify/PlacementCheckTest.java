@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan.Place;
 import dev.steppe.model.placement.Plan.Stop;
 import dev.steppe.model.placement.Plan.StopReason;
@@ -82,6 +83,24 @@ final class PlacementCheckTest {
         scene = new PlanScene(PlanScene.webWith(group -> group.withUpdate(Update.NONE)), CANARIED);
         scene.accepts(scene.placing(earlier));
         scene = new PlanScene(PlanScene.webWith(group -> group.withUpdate(Update.NONE)), WEB);
+        scene.refuses(scene.placing(earlier), "of version 0, must be of 1");
+    }
+
+    @Test
+    void anEarlierVersionReplacesWhatMustLeaveItsNodeOnlyWhileTheDeploymentIsPausedOrHasFailed() {
+        scene = new PlanScene(WEB, WEB.withPriority(60));
+        AllocationId id = scene.allocation(0, "n1", DesiredStatus.STOP, ClientStatus.COMPLETE);
+        Place earlier =
+                scene.place(0, "n1").toBuilder().jobVersion(0).previous(id).build();
+        scene.deployment(1, DeploymentStatus.FAILED, 0, Canaries.NONE);
+        scene.refuses(scene.placing(earlier), "of version 0, must be of 1");
+
+        scene.change(
+                id, row -> row.history(History.NONE.withTransition(new History.Transition(true, false, false, false))));
+        scene.accepts(scene.placing(earlier));
+        scene.deployment(1, DeploymentStatus.PAUSED, 0, Canaries.NONE);
+        scene.accepts(scene.placing(earlier));
+        scene.deployment(1, DeploymentStatus.RUNNING, 0, Canaries.NONE);
         scene.refuses(scene.placing(earlier), "of version 0, must be of 1");
     }
 
