@@ -70,7 +70,8 @@ public final class DisruptionBudget {
     /**
      * Whether the allocation lacks only the verdict on its health in order to serve, and its client is about to give
      * it. The report of either verdict evaluates the job. A program that reports no start times need not report health
-     * either.
+     * either. The client's deadline runs from the start, which may be long after the placement, so the wait is counted
+     * from the last change of status.
      *
      * @param versions finds the version of an allocation, or null
      */
@@ -94,7 +95,7 @@ public final class DisruptionBudget {
                 && !rules.isNone()
                 && rules.health() != HealthSource.MANUAL
                 && history.tasks().runningSinceMs() != 0
-                && nowMs < history.createTimeMs() + rules.healthyDeadlineMs();
+                && nowMs < history.modifyTimeMs() + rules.healthyDeadlineMs();
     }
 
     /** Whether the node exists, and the servers hear from it. */

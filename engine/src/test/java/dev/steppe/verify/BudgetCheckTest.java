@@ -43,6 +43,18 @@ final class BudgetCheckTest {
     }
 
     @Test
+    void refusesTheStopOfAReplicaThatStartedLongAfterItWasPlaced() {
+        long deadlineMs = UPDATED.groups().getFirst().update().healthyDeadlineMs();
+        start(stopped, Health.UNKNOWN);
+        History late = scene.state().allocation(stopped).history().toBuilder()
+                .createTimeMs(NOW_MS - deadlineMs)
+                .build();
+        scene.change(stopped, row -> row.history(late));
+
+        scene.refuses(stopping(), "group g would lack 2 replicas, and may lack 1");
+    }
+
+    @Test
     void acceptsTheStopOfAReplicaThatHasStartedIfTheGroupCanSpareIt() {
         start(stopped, Health.UNKNOWN);
         start(other, Health.HEALTHY);
