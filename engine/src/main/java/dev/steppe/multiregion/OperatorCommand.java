@@ -145,7 +145,8 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
 
     /**
      * Whether the highest number belongs to a rollout that does not supersede the one under way here: it ended before
-     * it began, or was submitted on the other side of a partition. Operators must still be able to approve or abort.
+     * it began, was submitted on the other side of a partition, or is an earlier one with which a region has caught up.
+     * Operators must still be able to approve or abort.
      */
     private boolean isOwnRolloutCovered() {
         Map<String, Seen> regions = seen.regions(command.job());
@@ -164,8 +165,13 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         boolean isLeftOut = !highest.regions().contains(underWay.region());
         return Collections.disjoint(highest.regions(), underWay.regions())
                 || (isLeftOut && command.rolloutId().equals(underWay.rolloutId()))
-                || (parts.stream().anyMatch(RegionStatus::isTerminal)
-                        && parts.stream().noneMatch(RegionStatus::hasRun));
+                || (parts.stream().anyMatch(RegionStatus::hasRun)
+                        ? !isLeftOut && isNewestIn(regions.get(ownRegion), underWay)
+                        : parts.stream().anyMatch(RegionStatus::isTerminal));
+    }
+
+    private static boolean isNewestIn(@Nullable Seen region, RolloutMembership rollout) {
+        return region != null && RolloutReports.isPart(region.view().deployment(), rollout);
     }
 
     @Override
