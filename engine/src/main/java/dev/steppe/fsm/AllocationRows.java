@@ -3,7 +3,6 @@ package dev.steppe.fsm;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -135,15 +134,13 @@ final class AllocationRows {
     /** A drain that reaches its deadline may end before the plans that stop its last allocations. */
     private static StopCause migrationOf(EntryTx entry, AllocationEdit row) {
         NodeRow node = entry.state().node(row.nodeId());
-        Drains drains = node == null ? Drains.NONE : node.drains();
         if (node != null && node.eligibility() == NodeRow.Eligibility.DRAINING) {
             return StopCause.DRAINED;
         } else if (MovesUnderWay.of(entry.state(), row.id()) != null
                 || StoredMove.untrackedOf(entry.state(), row.id()) != null) {
             return StopCause.MOVED;
         }
-        Drains.Ended last = drains.last();
-        boolean wasDrained = last != null && last.endTimeMs() >= row.history().createTimeMs();
+        boolean wasDrained = node != null && node.wasDrainedSince(row.history().createTimeMs());
         return wasDrained ? StopCause.DRAINED : StopCause.REQUESTED;
     }
 

@@ -4,6 +4,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -609,11 +610,18 @@ final class GroupReconciler extends GroupStep {
                 && (current.status() == DeploymentStatus.PAUSED || context.isFailed())
                 && !context.isHalted()
                 && !previous.origin().canary()
-                && (item.cause() == Cause.MIGRATED
-                        || (item.cause() == Cause.LOST
-                                && previous.status().cause().movesWork()))
+                && isDrainedOut(previous, item)
                 && own != null
                 && (job.spec().multiregion() == null || own.equals(input.stable()));
+    }
+
+    /** An operator's stop of one allocation is no drain: it asks for the current version. */
+    private boolean isDrainedOut(Allocation previous, Item item) {
+        StopCause cause = previous.status().cause();
+        NodeRow node = input.nodes().node(previous.nodeId());
+        return item.cause() == Cause.MIGRATED
+                ? node != null && node.wasDrainedSince(previous.history().createTimeMs())
+                : item.cause() == Cause.LOST && (cause == StopCause.DRAINED || cause == StopCause.MOVED);
     }
 
     /**

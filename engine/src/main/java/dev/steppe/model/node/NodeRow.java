@@ -1,5 +1,7 @@
 package dev.steppe.model.node;
 
+import dev.steppe.base.Internal;
+
 /**
  * The stored row of a node.
  *
@@ -53,5 +55,12 @@ public record NodeRow(
         INELIGIBLE,
         /** No new allocations, and existing ones leave ({@link NodeRow#drains()}). Then the node is ineligible. */
         DRAINING
+    }
+
+    /** Whether the node drains, or has ended a drain since {@code timeMs} of log time. */
+    @Internal
+    public boolean wasDrainedSince(long timeMs) {
+        Drains.Ended last = drains.last();
+        return eligibility == Eligibility.DRAINING || (last != null && last.endTimeMs() >= timeMs);
     }
 }
