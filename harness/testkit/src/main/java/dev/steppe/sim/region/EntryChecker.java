@@ -280,7 +280,7 @@ final class EntryChecker {
      */
     private boolean isGivenUp(
             SimRegion region, RolloutHistory rollout, long version, boolean isCurrent, StateView before) {
-        if (isCurrent || (rollout.isGivenUpIn(region.name()) && !rollout.supersededInCatchUp.contains(region.name()))) {
+        if (isCurrent || rollout.hasFailedIn(region.name())) {
             return rollout.over.contains(region.name()) || rollout.isGivenUpIn(region.name());
         }
         boolean hasServed = before.allocationsOfJob(SimJobs.APP).stream()
@@ -289,7 +289,7 @@ final class EntryChecker {
         boolean isLeftBehind = rollouts.rollouts().stream()
                 .anyMatch(newer -> newer.sequence > rollout.sequence
                         && newer.started.contains(region.name())
-                        && newer.isGivenUpIn(region.name()));
+                        && newer.hasFailedIn(region.name()));
         return !hasServed || isLeftBehind;
     }
 

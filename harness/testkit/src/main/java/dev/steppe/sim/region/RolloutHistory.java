@@ -60,6 +60,11 @@ final class RolloutHistory {
         return failed.contains(region) || abandoned.contains(region);
     }
 
+    /** The same, unless a newer version has only cancelled its catch-up there, as it cancels any other deployment. */
+    boolean hasFailedIn(String region) {
+        return isGivenUpIn(region) && !supersededInCatchUp.contains(region);
+    }
+
     /** Whether every region was complete, or has left the rollout. */
     boolean wasCompleteEverywhere() {
         return first.regions().stream().allMatch(name -> complete.contains(name) || detached.contains(name));
