@@ -98,8 +98,8 @@ final class RolloutCommands {
         if (command.verb() == RolloutVerb.HOLD || command.verb() == RolloutVerb.RESUME) {
             return pause(entry, deployment, command.verb() == RolloutVerb.HOLD);
         }
-        if (isLeftToOperator(entry, deployment, command)) {
-            CodedReason cause = StatusReason.PEER.code().reason();
+        if (isNews(entry, deployment, command)) {
+            CodedReason cause = command.reason().code().reason();
             String description = ReleasedSpelling.DEPLOYMENT.spell(cause);
             Deployment marked =
                     deployment.withStatus(deployment.status(), StatusReason.NONE, description, entry.index());
@@ -132,11 +132,17 @@ final class RolloutCommands {
         };
     }
 
-    /** Whether a blocked region records that another has failed, so that it knows by itself what it waits for. */
-    private static boolean isLeftToOperator(EntryTx entry, Deployment deployment, Command.MoveRollout command) {
+    /**
+     * Whether a region only records what it has seen elsewhere, so that its next leader knows it too: that another has
+     * failed while it is blocked, or that a newer version has begun.
+     */
+    private static boolean isNews(EntryTx entry, Deployment deployment, Command.MoveRollout command) {
+        boolean applies = command.reason() == StatusReason.PEER
+                ? deployment.status() == DeploymentStatus.BLOCKED
+                : command.reason() == StatusReason.SUPERSEDED
+                        && !deployment.status().isTerminal();
         return command.verb() == RolloutVerb.COMPLETE
-                && command.reason() == StatusReason.PEER
-                && deployment.status() == DeploymentStatus.BLOCKED
+                && applies
                 && entry.state().follows(ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES);
     }
 

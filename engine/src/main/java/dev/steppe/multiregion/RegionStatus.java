@@ -82,6 +82,13 @@ record RegionStatus(String region, boolean isRead, @Nullable Deployment deployme
         return is(DeploymentStatus.FAILED) && reason() != StatusReason.SUPERSEDED;
     }
 
+    /** Whether it is open, and has recorded that a newer version has begun elsewhere. */
+    boolean knowsOfSuccessor() {
+        return deployment != null
+                && !isTerminal()
+                && deployment.codedReason().code().equals(StatusReason.SUPERSEDED.code());
+    }
+
     /** Why the end of the rollout in this region ends it everywhere; NONE if it does not. */
     StatusReason ending() {
         if (isOvertaken || reason() == StatusReason.SUPERSEDED) {

@@ -184,7 +184,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
                 boolean isPending = status.self().is(DeploymentStatus.PENDING);
                 move(rollout.region(), isPending ? RolloutVerb.UNSTAGE : RolloutVerb.CANCEL, cancel.reason());
             }
-            case RolloutStep.Keep _ -> abandonMs = nowMs;
+            case RolloutStep.Keep _ -> keep(status, nowMs);
             case RolloutStep.Abandon _ -> probeSuccessor();
             case RolloutStep.FailSelf _ -> move(rollout.region(), RolloutVerb.FAIL, StatusReason.PEER);
             case RolloutStep.FailOthers failure -> {
@@ -205,6 +205,14 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
             case RolloutStep.Release release ->
                 release.regions().forEach(region -> move(region, RolloutVerb.UNBLOCK, StatusReason.NONE));
             case null, default -> move(rollout.region(), RolloutVerb.COMMIT, StatusReason.NONE);
+        }
+    }
+
+    /** Records that the rollout is superseded, since the regions that show it may not answer the next leader. */
+    private void keep(RolloutStatus status, long nowMs) {
+        abandonMs = nowMs;
+        if (status.recordsNews() && !status.self().knowsOfSuccessor()) {
+            move(rollout.region(), RolloutVerb.COMPLETE, StatusReason.SUPERSEDED);
         }
     }
 

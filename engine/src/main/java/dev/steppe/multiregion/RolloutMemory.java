@@ -32,6 +32,7 @@ final class RolloutMemory {
 
     /** Adds what a look shows. */
     void observe(RolloutStatus status) {
+        isSuperseded |= status.self().knowsOfSuccessor();
         for (RegionStatus regionStatus : status.regions()) {
             hasBegun |= regionStatus.hasRun();
             if (regionStatus.isPastPending() && !started.contains(regionStatus.region())) {

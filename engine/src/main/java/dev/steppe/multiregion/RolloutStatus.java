@@ -88,8 +88,12 @@ final class RolloutStatus {
                 && own.status() == DeploymentStatus.BLOCKED
                 && own.description().isEmpty()
                 && any(DeploymentStatus.FAILED)
-                && ownView != null
-                && ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES.holdsAt(ownView.level());
+                && recordsNews();
+    }
+
+    /** Whether the level of the region that read the status lets it record what it has seen elsewhere. */
+    boolean recordsNews() {
+        return ownView != null && ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES.holdsAt(ownView.level());
     }
 
     /**

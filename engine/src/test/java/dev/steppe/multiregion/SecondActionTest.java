@@ -79,6 +79,21 @@ final class SecondActionTest {
         assertEquals(List.of("v0", "v0", "v0"), releases());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRegionAbandonsItsVersionAlthoughTheRegionsOfTheCorrectionAreGone(boolean isElected) {
+        blockedInAAndB();
+        awaitingApproval("v2");
+        world.runFor(5_000);
+        world.cutOff.add("b");
+        electInB(isElected);
+
+        command("b", "abort", Map.of());
+        world.runFor(60_000);
+
+        assertEquals("v0", world.region("b").release());
+    }
+
     /** The correction cancels nothing where it starts, since the older rollout has failed there. */
     @Test
     void noRegionStaysOnAFailedVersionOnceTheCorrectionFails() {

@@ -464,8 +464,8 @@ public enum ApplyRule {
      */
     HALTED_VERSIONS_KEEP_THEIR_COUNT(5),
     /**
-     * A region records that another region has failed, cannot be reached, has a version of its own, or has not
-     * confirmed an abort. Before, only the rollout's status shows that.
+     * A region records that another region has failed, cannot be reached, has a version of its own, has begun a newer
+     * version, or has not confirmed an abort. Before, only the rollout's status shows that.
      */
     BLOCKED_REGIONS_RECORD_FAILURES(5),
     /** A policy may name the nodes for which a worker speaks. Before, a label in its block of nodes is refused. */
