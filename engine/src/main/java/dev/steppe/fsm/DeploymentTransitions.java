@@ -171,8 +171,13 @@ final class DeploymentTransitions {
         return stored(
                 entry,
                 deployment
-                        .withStatus(DeploymentStatus.BLOCKED, StatusReason.NONE, "", entry.index())
+                        .withStatus(DeploymentStatus.BLOCKED, StatusReason.NONE, lastingNews(deployment), entry.index())
                         .withMembership(sinceNow(entry, stalling, DeploymentStatus.BLOCKED), entry.index()));
+    }
+
+    /** The description that outlasts changes of an open status: that a newer version has begun. Else empty. */
+    private static String lastingNews(Deployment open) {
+        return open.codedReason().code().equals(ReasonCode.SUPERSEDED) ? open.description() : "";
     }
 
     private static Deployment stored(EntryTx entry, Deployment deployment) {
@@ -324,7 +329,8 @@ final class DeploymentTransitions {
     /** The same with a description that says more than {@code reason}. */
     static Deployment move(
             EntryTx entry, Deployment deployment, DeploymentStatus status, StatusReason reason, CodedReason cause) {
-        String description = ReleasedSpelling.DEPLOYMENT.spell(cause);
+        String spelled = ReleasedSpelling.DEPLOYMENT.spell(cause);
+        String description = spelled.isEmpty() && !status.isTerminal() ? lastingNews(deployment) : spelled;
         Deployment moved = deployment.withStatus(status, reason, description, entry.index());
         RolloutMembership membership = deployment.membership();
         if (membership != null) {

@@ -94,6 +94,18 @@ final class SecondActionTest {
         assertEquals("v0", world.region("b").release());
     }
 
+    @Test
+    void aRegionStillKnowsOfTheCorrectionWhenItCompletesTheOlderVersion() {
+        String first = blockedInAAndB();
+        awaitingApproval("v2");
+        world.runFor(5_000);
+        world.region("c").worker.isOnHold = false;
+
+        world.runUntil("c is complete", () -> world.part("c", first).status() == DeploymentStatus.BLOCKED);
+
+        assertEquals(ReasonCode.SUPERSEDED, world.part("c", first).codedReason().code());
+    }
+
     /** The correction cancels nothing where it starts, since the older rollout has failed there. */
     @Test
     void noRegionStaysOnAFailedVersionOnceTheCorrectionFails() {
