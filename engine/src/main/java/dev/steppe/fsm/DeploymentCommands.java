@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
@@ -107,15 +108,26 @@ final class DeploymentCommands {
                 others);
     }
 
-    /** A canary that was found healthy does not count while its check fails, which is stored from level 5 on. */
     private static int healthyCount(EntryTx entry, GroupState group) {
         int healthy = 0;
         for (AllocationId id : group.canaries().placed()) {
             Allocation row = entry.state().allocation(id);
-            boolean isHealthy = row != null && !row.isTerminal() && row.status().health() == Health.HEALTHY;
-            healthy += isHealthy && !entry.state().isFailing(id) ? 1 : 0;
+            if (row != null && !row.isTerminal() && row.status().health() == Health.HEALTHY) {
+                healthy += failsItsChecks(entry, row) ? 0 : 1;
+            }
         }
         return healthy;
+    }
+
+    /** Whether a check fails just now, which is stored from level 5 on, and the group judges health by checks. */
+    private static boolean failsItsChecks(EntryTx entry, Allocation canary) {
+        JobVersion job = entry.state().job(canary.slot().job());
+        return job != null
+                && entry.state().isFailing(canary.id())
+                && job.spec()
+                        .group(canary.slot().group())
+                        .filter(group -> group.update().health() == HealthSource.CHECKS)
+                        .isPresent();
     }
 
     /** Ends the canary phase and restarts the progress deadline for the remaining allocations. */

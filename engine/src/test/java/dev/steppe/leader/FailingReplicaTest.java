@@ -10,6 +10,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
 import java.util.Comparator;
@@ -76,6 +77,24 @@ final class FailingReplicaTest {
         report(1, false);
         server.post(new GatewayMessage.Propose(3, promote));
         server.pass(2_000);
+        assertEquals(List.of(200), sizes());
+    }
+
+    @Test
+    void aCanaryIsPromotedIfItsGroupDoesNotJudgeByChecks() {
+        run(5, 1);
+        Update byTasks = Update.DEFAULT.withCanary(1, false).toBuilder()
+                .health(HealthSource.TASK_STATES)
+                .build();
+        log.submit(Job.of(
+                "web", TaskGroup.of("g", 1, Task.of("t", "exec", 200, 64)).withUpdate(byTasks)));
+        server.pass(2_000);
+        long deploymentId = log.view().deploymentsOfJob(WEB).getLast().id();
+
+        report(1, true);
+        server.post(new GatewayMessage.Propose(2, new Command.PromoteDeployment(deploymentId, List.of())));
+        server.pass(2_000);
+
         assertEquals(List.of(200), sizes());
     }
 
