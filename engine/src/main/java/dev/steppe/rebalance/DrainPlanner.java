@@ -301,27 +301,38 @@ final class DrainPlanner {
             if (closest == null) {
                 return ReasonCode.NO_OTHER_NODE.reason();
             }
-            return ReasonCode.NO_PLACE.with(lacksOnlyRoom ? withFailedMove(closest, row) : closest);
+            return ReasonCode.NO_PLACE.with(lacksOnlyRoom ? withFailedMove(closest, work, own) : closest);
         }
 
-        /** Adds the first failure that keeps the search from moving another job out of the way, if there is one. */
-        private CodedReason withFailedMove(CodedReason lackOfRoom, Allocation row) {
+        /** Adds the first failed move of another job whose allocations are in the way, if there is one. */
+        private CodedReason withFailedMove(CodedReason lackOfRoom, Work work, PlacementTrial own) {
             for (String nodeId : FailedSuccessors.TABLE.keys(view)) {
                 NodeRow node = view.node(nodeId);
                 for (FailedSuccessors.Failure failure :
                         FailedSuccessors.on(view, nodeId).failures()) {
-                    JobVersion other = view.job(failure.job());
-                    boolean isRunning = other != null && !other.stopped();
-                    if (node != null
-                            && node.isReady()
-                            && isRunning
-                            && !failure.job().equals(row.slot().job())) {
+                    if (node != null && node.isReady() && isInTheWay(failure.job(), nodeId, work, own)) {
                         return ReasonCode.MOVES_HINDERED.with(
                                 lackOfRoom, failure.job().id(), nodeId);
                     }
                 }
             }
             return lackOfRoom;
+        }
+
+        /** Whether a node other than {@code targetId} would take the work without the allocations of {@code other}. */
+        private boolean isInTheWay(JobKey other, String targetId, Work work, PlacementTrial own) {
+            if (other.equals(work.version().key())) {
+                return false;
+            }
+            List<Allocation> movable = view.allocationsOfJob(other).stream()
+                    .filter(row -> !row.isTerminal() && !row.nodeId().equals(targetId) && !stopped.contains(row.id()))
+                    .toList();
+            movable.forEach(own::stop);
+            boolean makesRoom = movable.stream()
+                    .map(row -> view.node(row.nodeId()))
+                    .anyMatch(node -> node != null && own.refusal(work, node.ordinal()) == null);
+            movable.forEach(own::keep);
+            return makesRoom;
         }
 
         /** Stores the moves that a search has found, or begins a search for the allocations without a node. */

@@ -5,6 +5,7 @@ import static dev.steppe.server.ManualEngine.node;
 import static dev.steppe.server.ManualEngine.service;
 import static dev.steppe.server.ManualEngine.task;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -140,6 +141,29 @@ final class DrainMovesTest extends MoveScene {
         assertTrue(
                 reason.endsWith("; job small cannot make room by moving to node c, where its successor has failed"),
                 reason);
+    }
+
+    @Test
+    void namesNoFailedMoveOfAJobThatIsNotInTheWay() {
+        exclude("c", "d");
+        adopt(service("large", 1, sized(6_000)), "a");
+        adopt(only("b", service("pinned", 1, sized(5_000))), "b");
+        adopt(service("small", 1, sized(100)), "a");
+        drain("a");
+        manual.report(
+                manual.live("small").stream()
+                        .filter(row -> row.nodeId().equals("b"))
+                        .toList(),
+                id -> AllocationReport.failed(id, "no such image"));
+        idle(Duration.ofMinutes(2));
+
+        DrainObstacle obstacle = engine().view().drainObstacles("a").stream()
+                .filter(each -> each.allocation().equals(live("large", 0).id()))
+                .findFirst()
+                .orElseThrow();
+
+        assertEquals(ReasonCode.NO_PLACE, obstacle.codedReason().code());
+        assertFalse(obstacle.reason().contains("small"), obstacle.reason());
     }
 
     @Test
