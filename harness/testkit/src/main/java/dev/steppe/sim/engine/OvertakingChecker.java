@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * batch allocations have ended. The job is <em>overtaken</em> when that is no longer so, on any node or in any of its
  * accounts, because of allocations that later jobs have placed since. That may happen when a reservation moves to other
  * nodes, but not again and again. Nor may a later job delay its start by raising a time limit.
+ *
+ * <p>A round that a job ahead ends, by taking the last place that was left, neither counts nor begins the count anew.
+ * No queue can prevent that: if a job needs all of node A or B, PL20 demands that later jobs use one of the two, and
+ * PL13 that a higher priority then starts in the free room of the other.
  */
 final class OvertakingChecker {
     private static final int OVERTAKEN_MAX = 2;
@@ -147,7 +151,7 @@ final class OvertakingChecker {
                 Predicate<Allocation> stayRightly =
                         row -> row.createIndex() > round.index() ? !overtakes(row, round) : !isBatch(row);
                 boolean isOvertaken = fitsBeside(stayRightly) && (isFirst() || fitsBesideJobsAhead(stayRightly));
-                count = isOvertaken ? round.overtakenCount() + 1 : 0;
+                count = isOvertaken ? round.overtakenCount() + (isClosedByJobAhead(round, stay) ? 0 : 1) : 0;
                 sinceMs = count > 1 ? round.overtakenSinceMs() : sinceMs;
                 boolean isBounded = count <= OVERTAKEN_MAX || lastOvertakenMs(round) <= sinceMs + IN_FLIGHT_MS;
                 findings.check(isBounded, "PL21", "later jobs overtake again and again", blocked);
@@ -159,6 +163,22 @@ final class OvertakingChecker {
             findings.metIf(awaitsNamedAmount(), EngineMark.WAITED_FOR_AMOUNT);
             findings.metIf(terms.policy().smallFirstMs() > 0 && isPassedBySize(), EngineMark.SMALL_WENT_FIRST);
             return new Round(terms, view.index(), backfillEndMs(view.index()), count, sinceMs);
+        }
+
+        /**
+         * Whether the job still had a place until a job that may pass it took that. Of the allocations that
+         * {@code stay}, those of later jobs count against the queue even if the same entry has placed them.
+         */
+        private boolean isClosedByJobAhead(Round round, Predicate<Allocation> stay) {
+            return census.all().stream()
+                    .filter(row -> row.createIndex() > round.index() && stay.test(row) && !overtakes(row, round))
+                    .mapToLong(Allocation::createIndex)
+                    .distinct()
+                    .anyMatch(index -> {
+                        Predicate<Allocation> after = stay.and(row -> row.createIndex() <= index);
+                        return !fitsBeside(after)
+                                && fitsBeside(after.and(row -> row.createIndex() < index || overtakes(row, round)));
+                    });
         }
 
         /**

@@ -58,7 +58,7 @@ class QueueMutantTest {
         "QM8, PL13, delay",
         "EM27, PL13, loss",
         "QM9, PL20, gpus",
-        "QM10, PL21, by-priority by-age by-share by-quota",
+        "QM10, PL21, by-priority by-age by-share by-quota passed",
         "QM10, PL21, whole:node:DISK whole:node:CORES whole:node:BANDWIDTH whole:quota:GPUS whole:quota:BANDWIDTH",
         "QM11, PL21, whole:limit:SEATS",
         "QM12, PL13, freed:node:BANDWIDTH",
@@ -121,6 +121,7 @@ class QueueMutantTest {
                 }
                 case "gpus" -> waitForGpus();
                 case "by-priority", "by-age", "by-share", "by-quota" -> waitBesideSmallJobs(name);
+                case "passed" -> waitWhileUrgentJobsPass();
                 case "second" -> waitAsSecondJob();
                 case "topology" -> {
                     node("b", NODE_MHZ);
@@ -232,6 +233,23 @@ class QueueMutantTest {
             submit(large);
             submit(job("small", JobType.BATCH, 30, NODE_MHZ / 2, 2_000));
             world.run(8_000);
+        }
+
+        /**
+         * Urgent jobs take the room that the large job holds on one node, while small jobs keep the other node busy.
+         */
+        private void waitWhileUrgentJobsPass() {
+            reserve(ReservationConfig.BY_PRIORITY);
+            node("b", NODE_MHZ);
+            for (int i = 0; i < 4; i++) {
+                submit(job("first-" + i, JobType.BATCH, 1, NODE_MHZ / 2, 4_000 + 200 * i));
+            }
+            submit(job("large", JobType.BATCH, 1, NODE_MHZ, 500).withPriority(55));
+            submit(job("small", JobType.BATCH, 200, NODE_MHZ / 2, 1_300));
+            for (int i = 0; i < 12; i++) {
+                submit(job("urgent-" + i, JobType.BATCH, 1, NODE_MHZ / 2, 2_900).withPriority(70));
+                world.run(1_000);
+            }
         }
 
         /** The first job waits for disk all the time. The second needs most of the CPU, which small jobs share. */
