@@ -32,10 +32,16 @@ final class RolloutRequests {
             }
             deferred.add(name.asText());
         }
-        if (!deferred.isEmpty()) {
+        RolloutOptions options = RolloutOptions.deferring(deferred);
+        requireSupport(options, region);
+        return options;
+    }
+
+    /** Refuses options that the apply level of {@code region} does not have. */
+    static void requireSupport(RolloutOptions options, Region region) {
+        if (!options.deferredRegions().isEmpty()) {
             requireUpgraded(region, DEFERRED_REGIONS);
         }
-        return RolloutOptions.deferring(deferred);
     }
 
     /** The leader of a region below this level may be of a release that knows neither options nor named waits. */

@@ -215,8 +215,9 @@ public final class RolloutRoutes {
                             .filter(name -> !options.deferredRegions().contains(name))
                             .findFirst()
                             .orElse(region.name()));
+            RolloutRequests.requireSupport(options, region);
         }
-        return submit(call, region, version, checkIndexes, RolloutRequests.options(call, region));
+        return submit(call, region, version, checkIndexes, options);
     }
 
     private static @Nullable Job copy(Region region, JobKey key, long version) {
