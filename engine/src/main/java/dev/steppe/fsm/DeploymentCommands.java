@@ -4,9 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.reason.CodedReason;
@@ -19,6 +17,7 @@ import dev.steppe.model.rollout.Deployment.GroupState;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.reconcile.CanaryHealth;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,14 +87,15 @@ final class DeploymentCommands {
         }
         List<GroupState> unhealthy = deployment.groups().stream()
                 .filter(group -> isNamed(names, group)
-                        && healthyCount(entry, group) < group.canaries().desiredCount())
+                        && CanaryHealth.healthyCount(entry.state(), group)
+                                < group.canaries().desiredCount())
                 .toList();
         if (unhealthy.isEmpty()) {
             return null;
         }
         StringBuilder others = new StringBuilder();
         for (GroupState group : unhealthy.subList(1, unhealthy.size())) {
-            others.append(", group " + group.group() + " has " + healthyCount(entry, group) + "/"
+            others.append(", group " + group.group() + " has " + CanaryHealth.healthyCount(entry.state(), group) + "/"
                     + group.canaries().desiredCount() + " healthy canaries");
         }
         GroupState first = unhealthy.get(0);
@@ -103,31 +103,9 @@ final class DeploymentCommands {
                 RefusalCode.CANARIES_NOT_HEALTHY,
                 deployment.id(),
                 first.group(),
-                healthyCount(entry, first),
+                CanaryHealth.healthyCount(entry.state(), first),
                 first.canaries().desiredCount(),
                 others);
-    }
-
-    private static int healthyCount(EntryTx entry, GroupState group) {
-        int healthy = 0;
-        for (AllocationId id : group.canaries().placed()) {
-            Allocation row = entry.state().allocation(id);
-            if (row != null && !row.isTerminal() && row.status().health() == Health.HEALTHY) {
-                healthy += failsItsChecks(entry, row) ? 0 : 1;
-            }
-        }
-        return healthy;
-    }
-
-    /** Whether a check fails just now, which is stored from level 5 on, and the group judges health by checks. */
-    private static boolean failsItsChecks(EntryTx entry, Allocation canary) {
-        JobVersion job = entry.state().job(canary.slot().job());
-        return job != null
-                && entry.state().isFailing(canary.id())
-                && job.spec()
-                        .group(canary.slot().group())
-                        .filter(group -> group.update().health() == HealthSource.CHECKS)
-                        .isPresent();
     }
 
     /** Ends the canary phase and restarts the progress deadline for the remaining allocations. */

@@ -171,12 +171,13 @@ final class DeploymentTransitions {
         return stored(
                 entry,
                 deployment
-                        .withStatus(DeploymentStatus.BLOCKED, StatusReason.NONE, lastingNews(deployment), entry.index())
+                        .withStatus(
+                                DeploymentStatus.BLOCKED, StatusReason.NONE, supersessionOf(deployment), entry.index())
                         .withMembership(sinceNow(entry, stalling, DeploymentStatus.BLOCKED), entry.index()));
     }
 
     /** The description that outlasts changes of an open status: that a newer version has begun. Else empty. */
-    private static String lastingNews(Deployment open) {
+    private static String supersessionOf(Deployment open) {
         return open.codedReason().code().equals(ReasonCode.SUPERSEDED) ? open.description() : "";
     }
 
@@ -330,7 +331,7 @@ final class DeploymentTransitions {
     static Deployment move(
             EntryTx entry, Deployment deployment, DeploymentStatus status, StatusReason reason, CodedReason cause) {
         String spelled = ReleasedSpelling.DEPLOYMENT.spell(cause);
-        String description = spelled.isEmpty() && !status.isTerminal() ? lastingNews(deployment) : spelled;
+        String description = spelled.isEmpty() && !status.isTerminal() ? supersessionOf(deployment) : spelled;
         Deployment moved = deployment.withStatus(status, reason, description, entry.index());
         RolloutMembership membership = deployment.membership();
         if (membership != null) {

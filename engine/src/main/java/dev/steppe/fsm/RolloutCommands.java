@@ -98,7 +98,7 @@ final class RolloutCommands {
         if (command.verb() == RolloutVerb.HOLD || command.verb() == RolloutVerb.RESUME) {
             return pause(entry, deployment, command.verb() == RolloutVerb.HOLD);
         }
-        if (isNews(entry, deployment, command)) {
+        if (recordsObservation(entry, deployment, command)) {
             CodedReason cause = command.reason().code().reason();
             String description = ReleasedSpelling.DEPLOYMENT.spell(cause);
             Deployment marked =
@@ -136,7 +136,7 @@ final class RolloutCommands {
      * Whether a region only records what it has seen elsewhere, so that its next leader knows it too: that another has
      * failed while it is blocked, or that a newer version has begun.
      */
-    private static boolean isNews(EntryTx entry, Deployment deployment, Command.MoveRollout command) {
+    private static boolean recordsObservation(EntryTx entry, Deployment deployment, Command.MoveRollout command) {
         boolean applies = command.reason() == StatusReason.PEER
                 ? deployment.status() == DeploymentStatus.BLOCKED
                 : command.reason() == StatusReason.SUPERSEDED

@@ -34,9 +34,11 @@ public record RolloutObstacle(long deploymentId, Cause cause, List<String> regio
 
     /** Stored by name. */
     public enum Cause {
-        /** They take part in the rollout, and do not respond. */
+        /** They take part in the rollout or were deferred by it, and do not respond. */
         UNREACHABLE,
-        /** They were deferred, and keep another version: their own, or because they deny the token of the rollout. */
+        /**
+         * They were deferred, and keep another version: their own, or because their catch-up was denied or has failed.
+         */
         DIVERGED
     }
 

@@ -185,7 +185,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
                 move(rollout.region(), isPending ? RolloutVerb.UNSTAGE : RolloutVerb.CANCEL, cancel.reason());
             }
             case RolloutStep.Keep _ -> keep(status, nowMs);
-            case RolloutStep.Abandon _ -> probeSuccessor();
+            case RolloutStep.Abandon _ -> new SuccessorProbe(status).read("");
             case RolloutStep.FailSelf _ -> move(rollout.region(), RolloutVerb.FAIL, StatusReason.PEER);
             case RolloutStep.FailOthers failure -> {
                 memory.setFailedOthers();
@@ -208,12 +208,18 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         }
     }
 
-    /** Records that the rollout is superseded, since the regions that show it may not answer the next leader. */
     private void keep(RolloutStatus status, long nowMs) {
         abandonMs = nowMs;
-        if (status.recordsNews() && !status.self().knowsOfSuccessor()) {
+        recordSupersession(status);
+    }
+
+    /** The regions that show the newer rollout may not answer the next leader. Returns whether a write is needed. */
+    private boolean recordSupersession(RolloutStatus status) {
+        boolean isNeeded = status.canRecordObservations() && !status.self().knowsOfSuccessor();
+        if (isNeeded) {
             move(rollout.region(), RolloutVerb.COMPLETE, StatusReason.SUPERSEDED);
         }
+        return isNeeded;
     }
 
     /** Checks the stall time while there is nothing to do but wait. */
@@ -251,25 +257,39 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         }
     }
 
-    /** Reads the newest rollout of each region, as the pass has read only the superseded one. */
-    private void probeSuccessor() {
-        unansweredCount++;
-        intentOutbox.request(new SuccessorProbe(), id -> new RolloutIntent.Look(id, job, "", rollout.regions()));
-    }
-
     /**
      * Decides whether a superseded region fails. It does not while a newer rollout that has deferred or dropped it is
      * under way, and it does at once if the newer version was staged here. Otherwise that may still arrive: regions are
      * not read at the same instant, and a region that was cut off gets it after its return.
      */
     private final class SuccessorProbe implements IntentOutbox.ResponseHandler {
+        private final RolloutStatus status;
+        private boolean readsStarted;
+
+        SuccessorProbe(RolloutStatus status) {
+            this.status = status;
+        }
+
+        /** Reads the newest rollout of each region, as the pass has read only the superseded one. */
+        void read(String rolloutId) {
+            unansweredCount++;
+            intentOutbox.request(this, id -> new RolloutIntent.Look(id, job, rolloutId, rollout.regions()));
+        }
+
         @Override
         public void looked(Looked looked, long nowMs) {
             passListener.accept(RolloutEvaluator.this);
             unansweredCount--;
-            abandonMs = RolloutRules.goesOnWithout(rollout, looked)
-                    ? Long.MAX_VALUE
-                    : Math.min(abandonMs, nowMs + SUCCESSOR_TICKS * settings.tickMs());
+            boolean goesOn = RolloutRules.goesOnWithout(rollout, looked);
+            if (!goesOn && !readsStarted && RolloutRules.hidesEarlierRollout(looked)) {
+                readsStarted = true;
+                read(RolloutIntent.Look.NEWEST_STARTED);
+                return;
+            }
+            abandonMs = goesOn ? Long.MAX_VALUE : Math.min(abandonMs, nowMs + SUCCESSOR_TICKS * settings.tickMs());
+            if (goesOn && recordSupersession(status)) {
+                return; // Its response begins the next pass.
+            }
             if (nowMs >= abandonMs && !hasStagedVersion(looked)) {
                 move(rollout.region(), RolloutVerb.FAIL, StatusReason.SUPERSEDED);
             } else if (isDirty) {

@@ -6,9 +6,14 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.region.spi.RegionView;
 import dev.steppe.region.spi.RolloutEvent.Looked;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Decides the next step of a rollout. The result depends on the status alone, so any number of regions may run these
@@ -91,23 +96,45 @@ final class RolloutRules {
     }
 
     /**
-     * Whether another rollout is under way without the region of {@code superseded}, and none has failed.
+     * Whether another rollout is under way without the region of {@code superseded}, and has failed nowhere.
      *
      * @param newest the newest deployment of each region, of any rollout
      */
     static boolean goesOnWithout(RolloutMembership superseded, Looked newest) {
-        boolean isUnderWay = false;
+        Set<String> underWay = new TreeSet<>();
+        Set<String> failed = new TreeSet<>();
         for (Looked.Seen region : newest.seen()) {
             Deployment part = region.view() == null ? null : region.view().deployment();
             RolloutMembership other = part == null ? null : part.membership();
-            if (part == null || other == null || other.rolloutId().equals(superseded.rolloutId())) {
+            if (part == null || other == null) {
                 continue;
             } else if (part.status() == DeploymentStatus.FAILED) {
-                return false;
+                failed.add(other.rolloutId());
+            } else if (!part.status().isTerminal() && !other.regions().contains(superseded.region())) {
+                underWay.add(other.rolloutId());
             }
-            isUnderWay |= !part.status().isTerminal() && !other.regions().contains(superseded.region());
         }
-        return isUnderWay;
+        underWay.remove(superseded.rolloutId()); // A region that catches up adds itself to its own list only.
+        return !failed.containsAll(underWay);
+    }
+
+    /**
+     * Whether the newest rollout of some region has ended without having started anywhere, as a withdrawn one has. It
+     * then hides the rollout before it, which may still be under way.
+     */
+    static boolean hidesEarlierRollout(Looked newest) {
+        Map<String, Boolean> isVoid = new HashMap<>(); // by rollout; its order has no effect
+        for (Looked.Seen region : newest.seen()) {
+            RegionView view = region.view();
+            Deployment part = view == null ? null : view.deployment();
+            RolloutMembership rollout = part == null ? null : part.membership();
+            if (view != null && part != null && rollout != null) {
+                boolean hasNeverStarted =
+                        part.status().isTerminal() && part.version().jobVersion() > view.version();
+                isVoid.merge(rollout.rolloutId(), hasNeverStarted, Boolean::logicalAnd);
+            }
+        }
+        return isVoid.containsValue(true);
     }
 
     /**

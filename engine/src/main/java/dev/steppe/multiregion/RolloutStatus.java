@@ -88,11 +88,11 @@ final class RolloutStatus {
                 && own.status() == DeploymentStatus.BLOCKED
                 && own.description().isEmpty()
                 && any(DeploymentStatus.FAILED)
-                && recordsNews();
+                && canRecordObservations();
     }
 
     /** Whether the level of the region that read the status lets it record what it has seen elsewhere. */
-    boolean recordsNews() {
+    boolean canRecordObservations() {
         return ownView != null && ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES.holdsAt(ownView.level());
     }
 

@@ -8,8 +8,10 @@ import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.reconcile.CanaryHealth;
 import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,18 +54,32 @@ public final class AwaitedDecision {
                     : "an operator, as it was given up and nothing rolls it back: revert, retry or submit a correction";
         }
         Deployment served = CatchUps.servedBy(view, current.key());
-        List<String> diverged = served == null ? List.of() : RolloutObstacle.regionsOf(view, served, Cause.DIVERGED);
-        return diverged.isEmpty()
+        RolloutMembership rollout = served == null ? null : served.membership();
+        if (served == null || rollout == null) {
+            return "";
+        }
+        List<String> diverged = RolloutObstacle.regionsOf(view, served, Cause.DIVERGED);
+        if (!diverged.isEmpty()) {
+            return "an operator, as another version serves in " + String.join(", ", diverged)
+                    + ": submit the version that all regions are to run";
+        }
+        // The row may still name a region that took part, and was silent during the final release.
+        List<String> silent = RolloutObstacle.regionsOf(view, served, Cause.UNREACHABLE).stream()
+                .filter(region -> !rollout.regions().contains(region))
+                .toList();
+        return silent.isEmpty()
                 ? ""
-                : "an operator, as another version serves in " + String.join(", ", diverged)
-                        + ": submit the version that all regions are to run";
+                : String.join(", ", silent) + ", which was deferred and cannot be reached: restore the connection,"
+                        + " or remove it from the job";
     }
 
     private static String ofOpen(Deployment deployment, StateView view) {
         RolloutMembership rollout = deployment.membership();
+        // No approval lets a superseded version go on.
+        boolean isSuperseded = deployment.codedReason().code().equals(ReasonCode.SUPERSEDED);
         if (deployment.isHeld() || deployment.status() == DeploymentStatus.PAUSED) {
             return "an operator, who paused it, to resume it";
-        } else if (rollout != null && rollout.stallByMs() == RolloutMembership.UNAPPROVED_MS) {
+        } else if (rollout != null && rollout.stallByMs() == RolloutMembership.UNAPPROVED_MS && !isSuperseded) {
             return "an approval: release it, or abort";
         } else if (deployment.codedReason().code().equals(ReasonCode.PEER_FAILED)) {
             return "an operator, as another region has failed: release it, retry or abort";
@@ -73,19 +89,29 @@ public final class AwaitedDecision {
             return String.join(", ", silent) + ", which cannot be reached: restore the connection, retry with --defer "
                     + String.join(" --defer ", silent) + ", or abort";
         }
-        return awaitsPromotion(deployment) ? "the promotion of its healthy canaries" : "";
+        return ofCanaries(deployment, view);
     }
 
-    /** Groups are promoted automatically only if all with canaries ask for that. */
-    private static boolean awaitsPromotion(Deployment deployment) {
-        boolean isManual = false;
+    /** No deadline runs once all canaries have been healthy, even if a check of one fails later. */
+    private static String ofCanaries(Deployment deployment, StateView view) {
+        boolean isManual = false; // Groups are promoted automatically only if all with canaries ask for that.
+        List<String> failing = new ArrayList<>();
         for (Deployment.GroupState group : deployment.groups()) {
             Deployment.Canaries canaries = group.canaries();
-            if (canaries.isWaiting() && group.healthyCount() < canaries.desiredCount()) {
-                return false;
+            if (!canaries.isWaiting()) {
+                continue;
+            } else if (group.healthyCount() < canaries.desiredCount()) {
+                return "";
             }
-            isManual |= canaries.isWaiting() && !canaries.autoPromote();
+            isManual |= !canaries.autoPromote();
+            if (CanaryHealth.healthyCount(view, group) < canaries.desiredCount()) {
+                failing.add(group.group());
+            }
         }
-        return isManual;
+        if (!failing.isEmpty()) {
+            return "a canary of group " + String.join(", ", failing)
+                    + ", which is no longer healthy: mend the cause, or fail the deployment";
+        }
+        return isManual ? "the promotion of its healthy canaries" : "";
     }
 }

@@ -28,6 +28,7 @@ import dev.steppe.region.RegionMessage.ViewRequest;
 import dev.steppe.region.RegionMessage.ViewResponse;
 import dev.steppe.region.spi.RegionView;
 import dev.steppe.region.spi.RolloutIntent;
+import dev.steppe.region.spi.RolloutIntent.Look;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,11 +44,11 @@ import org.jspecify.annotations.Nullable;
  * lists it, and the rollout of the version that serves here does not. The leader reads such a region until it responds,
  * and stages the version there under the id of that rollout, so any number of regions may do so. The region joins as
  * the last of the list, and its watcher starts it unless the rollout has failed elsewhere. A region that has a version
- * of its own is left alone, and recorded as an obstacle. Owned by {@link FederationState}.
+ * of its own is left alone. It is recorded as an obstacle, as is a region that does not respond. Owned by
+ * {@link FederationState}.
  */
-final class CatchUps {
-    /** In place of an intent of the watcher, marks the requests of this class. */
-    static final long INTENT_ID = Long.MIN_VALUE + 1;
+final class CatchUps implements RegionSender {
+    private static final long INTENT_ID = Long.MIN_VALUE + 1;
 
     /** Requests in flight to one region; further jobs wait, so that a region that is away costs little. */
     private static final int REQUESTS_MAX_COUNT = 256;
@@ -133,13 +134,19 @@ final class CatchUps {
         return served == null ? null : served.deployment;
     }
 
-    /** Begins anew with all jobs of {@code view}; earlier requests have been forgotten. */
-    void start(StateView view) {
+    @Override
+    public long intentId() {
+        return INTENT_ID;
+    }
+
+    @Override
+    public void start(StateView view) {
         clear();
         view.forEachJob(spec -> spec.multiregion() != null, job -> changed(job.key(), view));
     }
 
-    void clear() {
+    @Override
+    public void clear() {
         due.clear();
         inFlight.clear();
     }
@@ -152,17 +159,22 @@ final class CatchUps {
         }
     }
 
-    long nextDeadlineMs() {
+    @Override
+    public long nextDeadlineMs() {
         return due.nextMs();
     }
 
-    void onTime(StateView view, long nowMs, FederationOutput output) {
+    @Override
+    public void onTime(StateView view, long nowMs, FederationOutput output) {
         for (Lag lag : due.takeDue(nowMs)) {
             Served served = Served.of(view, lag.job);
             if (served == null || served.deferred(lag.region) == null) {
                 continue;
             }
-            if (!directory.isKnown(lag.region) || inFlightTo(lag.region).size() >= REQUESTS_MAX_COUNT) {
+            if (!directory.isKnown(lag.region)) {
+                obstacles.reached(served.deployment, lag.region, false, view, output);
+                due.set(lag, nowMs + RETRY_MS);
+            } else if (inFlightTo(lag.region).size() >= REQUESTS_MAX_COUNT) {
                 due.set(lag, nowMs + RETRY_MS);
             } else {
                 String token = served.tokenHash(view);
@@ -171,14 +183,16 @@ final class CatchUps {
         }
     }
 
-    /** The response to a request of this class; null if it timed out. {@code view} is the newest of this region. */
-    void answered(Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
+    @Override
+    public void answered(
+            Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
         InFlight sent = inFlightTo(request.region).remove(request.request.id().sequence());
         Served served = sent == null ? null : Served.of(view, sent.job);
         if (sent == null || served == null) {
             return;
         }
         Lag lag = new Lag(sent.job, request.region);
+        obstacles.reached(served.deployment, lag.region, response != null, view, output);
         if (!(response instanceof ViewResponse seen)) {
             if (response instanceof Denied && request.request instanceof CommandRequest) {
                 obstacles.compared(served.deployment, lag.region, true, view, output);
@@ -187,23 +201,31 @@ final class CatchUps {
         } else if (!(request.request instanceof ViewRequest look)
                 || look.rolloutId().isEmpty()) {
             compare(lag, served, seen.view(), view, nowMs, output);
-        } else if (sent.withdrawn != null && look.rolloutId().equals(ViewRequest.NEWEST_STARTED)) {
+        } else if (sent.withdrawn != null && look.rolloutId().equals(Look.NEWEST_STARTED)) {
             compareStarted(lag, served, sent.withdrawn, seen.view(), view, nowMs, output);
         } else if (sent.withdrawn != null && seen.view().deployment() == null) {
             String token = served.tokenHash(view);
-            send(
-                    lag,
-                    id -> new ViewRequest(id, lag.job, ViewRequest.NEWEST_STARTED, token),
-                    sent.withdrawn,
-                    nowMs,
-                    output);
+            send(lag, id -> new ViewRequest(id, lag.job, Look.NEWEST_STARTED, token), sent.withdrawn, nowMs, output);
         } else {
-            boolean hasDiverged = seen.view().deployment() == null;
+            boolean hasDiverged = hasDiverged(seen.view(), served);
             obstacles.compared(served.deployment, lag.region, hasDiverged, view, output);
             if (hasDiverged) {
                 due.set(lag, nowMs + RETRY_MS);
             }
         }
+    }
+
+    /**
+     * Whether the other region never had the rollout that serves here, or has another version since its catch-up failed
+     * or was aborted. {@code other} has the deployment of that rollout.
+     */
+    private static boolean hasDiverged(RegionView other, Served served) {
+        Deployment theirs = other.deployment();
+        return theirs == null
+                || (theirs.status().isAbsorbed()
+                        && !other.stopped()
+                        && other.version() != theirs.version().jobVersion()
+                        && other.sourceHash() != served.rollout.sourceHash());
     }
 
     /** {@code other} has the newest rollout of the region that may lag. */

@@ -140,7 +140,7 @@ public final class FederationState {
     private final PendingSubmissions submissions;
     private final GlobalStops stops;
     private final UndeliveredAborts aborts;
-    private final CatchUps catchUps;
+    private final List<RegionSender> senders;
     private final ObstacleRecorder obstacles;
     private final RegionAuthorizer authorizer = new RegionAuthorizer();
     private final TreeMap<Long, OpenQuery> queries = new TreeMap<>();
@@ -162,11 +162,12 @@ public final class FederationState {
         requests = new PendingRequests(timing, directory);
         inbound = new InboundRequests(directory.own());
         obstacles = new ObstacleRecorder(inbound::unansweredToken);
-        catchUps = new CatchUps(directory, requests, obstacles);
+        CatchUps catchUps = new CatchUps(directory, requests, obstacles);
         changes = new RolloutChanges(directory, catchUps);
         submissions = new PendingSubmissions(directory);
         stops = new GlobalStops(directory, requests, inbound::unansweredToken, timing.requestMs());
         aborts = new UndeliveredAborts(directory, requests, inbound::unansweredToken);
+        senders = List.of(stops, aborts, catchUps);
     }
 
     /** Sets how the requests of other regions are checked from now on. */
@@ -183,9 +184,7 @@ public final class FederationState {
         queries.clear();
         authorizer.clear();
         newest = view;
-        stops.start(view);
-        aborts.start(view);
-        catchUps.start(view);
+        senders.forEach(sender -> sender.start(view));
         changes.start(view, output);
     }
 
@@ -197,9 +196,7 @@ public final class FederationState {
         inbound.clear();
         queries.clear();
         authorizer.clear();
-        stops.clear();
-        aborts.clear();
-        catchUps.clear();
+        senders.forEach(RegionSender::clear);
         newest = null;
         submissions.close(
                 "this server lost its leadership before the outcome was known: look at the job, then submit again",
@@ -314,9 +311,7 @@ public final class FederationState {
         requests.forget(); // The new watcher uses the same request ids as the old one.
         queries.clear();
         if (isLeading) {
-            stops.start(view);
-            aborts.start(view);
-            catchUps.start(view);
+            senders.forEach(sender -> sender.start(view));
             changes.start(view, output);
         }
     }
@@ -538,16 +533,13 @@ public final class FederationState {
 
     /** Returns false if the request is the watcher's. {@code response} is null if the request has timed out. */
     private boolean passToSender(Pending request, @Nullable Response response, long nowMs, FederationOutput output) {
-        if (request.intentId == GlobalStops.INTENT_ID) {
-            stops.answered(request, response, newest(), nowMs, output);
-        } else if (request.intentId == UndeliveredAborts.INTENT_ID) {
-            aborts.answered(request, response, newest(), nowMs, output);
-        } else if (request.intentId == CatchUps.INTENT_ID) {
-            catchUps.answered(request, response, newest(), nowMs, output);
-        } else {
-            return false;
+        for (RegionSender sender : senders) {
+            if (request.intentId == sender.intentId()) {
+                sender.answered(request, response, newest(), nowMs, output);
+                return true;
+            }
         }
-        return true;
+        return false;
     }
 
     private void denied(Pending request, RegionMessage.Denied denied, FederationOutput output) {
@@ -611,21 +603,19 @@ public final class FederationState {
         if (nowMs >= authorizer.nextDeadlineMs()) {
             releaseHeld(nowMs, output);
         }
-        if (nowMs >= stops.nextDeadlineMs()) {
-            stops.onTime(newest(), nowMs, output);
-        }
-        if (nowMs >= aborts.nextDeadlineMs()) {
-            aborts.onTime(newest(), nowMs, output);
-        }
-        if (nowMs >= catchUps.nextDeadlineMs()) {
-            catchUps.onTime(newest(), nowMs, output);
+        for (RegionSender sender : senders) {
+            if (nowMs >= sender.nextDeadlineMs()) {
+                sender.onTime(newest(), nowMs, output);
+            }
         }
     }
 
     /** Log time of the next call to {@link #onTime}; {@code Long.MAX_VALUE} = none. */
     public long nextDeadlineMs() {
-        long deliveryMs =
-                Math.min(stops.nextDeadlineMs(), Math.min(aborts.nextDeadlineMs(), catchUps.nextDeadlineMs()));
-        return Math.min(requests.nextDeadlineMs(), Math.min(authorizer.nextDeadlineMs(), deliveryMs));
+        long nextMs = Math.min(requests.nextDeadlineMs(), authorizer.nextDeadlineMs());
+        for (int i = 0; i < senders.size(); i++) { // Each duty cycle calls this, so it creates no iterator.
+            nextMs = Math.min(nextMs, senders.get(i).nextDeadlineMs());
+        }
+        return nextMs;
     }
 }

@@ -44,9 +44,8 @@ import org.jspecify.annotations.Nullable;
  * attempt first reads the other region, whose level decides what it can be sent. Only the rows are durable: a new
  * leader begins every delivery anew. Owned by {@link FederationState}.
  */
-final class GlobalStops {
-    /** In place of an intent of the watcher, marks the requests of this class. */
-    static final long INTENT_ID = Long.MIN_VALUE;
+final class GlobalStops implements RegionSender {
+    private static final long INTENT_ID = Long.MIN_VALUE;
 
     /** Why a stop waits: the later version may be withdrawn. */
     static final String LATER_IS_STAGED = "a later version waits for its turn";
@@ -119,13 +118,19 @@ final class GlobalStops {
         return new StopGlobally(stop, version < 0 ? StopGlobally.ANY_VERSION : version, latestMs, directory.own());
     }
 
-    /** Begins to deliver all rows of {@code view}; earlier requests have been forgotten. */
-    void start(StateView view) {
+    @Override
+    public long intentId() {
+        return INTENT_ID;
+    }
+
+    @Override
+    public void start(StateView view) {
         clear();
         StopIntent.TABLE.keys(view).forEach(key -> schedule(key, 0));
     }
 
-    void clear() {
+    @Override
+    public void clear() {
         due.clear();
         attempts.clear();
     }
@@ -135,11 +140,13 @@ final class GlobalStops {
         directory.regions().forEach(region -> StopIntent.Key.both(region, job).forEach(key -> schedule(key, 0)));
     }
 
-    long nextDeadlineMs() {
+    @Override
+    public long nextDeadlineMs() {
         return due.nextMs();
     }
 
-    void onTime(StateView view, long nowMs, FederationOutput output) {
+    @Override
+    public void onTime(StateView view, long nowMs, FederationOutput output) {
         for (String storedKey : due.takeDue(nowMs)) {
             StopIntent.Key key = StopIntent.TABLE.keyOf(storedKey);
             Row<StopIntent.Key, StopIntent> row = key == null ? null : StopIntent.readable(view, key);
@@ -163,8 +170,9 @@ final class GlobalStops {
         }
     }
 
-    /** The response to a request of this class; null if it timed out. {@code view} is the newest of this region. */
-    void answered(Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
+    @Override
+    public void answered(
+            Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
         Attempt attempt = attemptsAt(request.region).remove(request.request.id().sequence());
         if (attempt == null) {
             return;

@@ -40,13 +40,25 @@ final class ObstacleRecorder {
 
     /** A region was read that the successful deployment {@code served} has deferred. */
     void compared(Deployment served, String region, boolean hasDiverged, StateView view, FederationOutput output) {
-        TreeSet<String> diverged = new TreeSet<>(RolloutObstacle.regionsOf(view, served, Cause.DIVERGED));
-        if (hasDiverged) {
-            diverged.add(region);
-        } else {
-            diverged.remove(region);
+        mark(served, Cause.DIVERGED, region, hasDiverged, view, output);
+    }
+
+    /** A region that {@code served} has deferred has responded, or not. A job has one obstacle, and divergence wins. */
+    void reached(Deployment served, String region, boolean hasResponded, StateView view, FederationOutput output) {
+        if (RolloutObstacle.regionsOf(view, served, Cause.DIVERGED).isEmpty()) {
+            mark(served, Cause.UNREACHABLE, region, !hasResponded, view, output);
         }
-        store(served, Cause.DIVERGED, diverged, view, output);
+    }
+
+    private void mark(
+            Deployment served, Cause cause, String region, boolean hinders, StateView view, FederationOutput output) {
+        TreeSet<String> regions = new TreeSet<>(RolloutObstacle.regionsOf(view, served, cause));
+        if (hinders) {
+            regions.add(region);
+        } else {
+            regions.remove(region);
+        }
+        store(served, cause, regions, view, output);
     }
 
     private void store(

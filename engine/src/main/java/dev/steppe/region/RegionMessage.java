@@ -73,9 +73,6 @@ public sealed interface RegionMessage {
 
     /** Requests a linearizable view of a job; see {@link dev.steppe.region.spi.RolloutIntent.Look}. */
     record ViewRequest(RequestId id, JobKey job, String rolloutId, String tokenHash) implements JobRequest {
-        /** In place of a rollout's id: the newest rollout that has started in the region. Release 1.1.0 finds none. */
-        static final String NEWEST_STARTED = "newest-started";
-
         /** Without a token. */
         public ViewRequest(RequestId id, JobKey job, String rolloutId) {
             this(id, job, rolloutId, "");

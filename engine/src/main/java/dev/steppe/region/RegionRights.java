@@ -18,6 +18,7 @@ import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.region.RegionMessage.CommandRequest;
 import dev.steppe.region.RegionMessage.JobRequest;
 import dev.steppe.region.RegionMessage.ViewRequest;
+import dev.steppe.region.spi.RolloutIntent.Look;
 import dev.steppe.state.StateView;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
     private String lookDenial(ViewRequest look) {
         JobKey job = look.job();
         boolean isAbsent = view.job(job) == null && view.deploymentsOfJob(job).isEmpty();
-        boolean namesRollout = !look.rolloutId().isEmpty() && !look.rolloutId().equals(ViewRequest.NEWEST_STARTED);
+        boolean namesRollout = !look.rolloutId().isEmpty() && !look.rolloutId().equals(Look.NEWEST_STARTED);
         return isAbsent || namesRollout || sharesJob(job) || isDropped(job)
                 ? ""
                 : tokenDenial(rights -> rights.allowsAnything(Capability.Scope.NAMESPACE, job.namespace()));

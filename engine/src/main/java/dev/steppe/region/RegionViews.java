@@ -8,6 +8,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.region.spi.RegionView;
+import dev.steppe.region.spi.RolloutIntent.Look;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ final class RegionViews {
                 current != null && current.stopped(),
                 regions(current),
                 withoutHistory(
-                        rolloutId.equals(RegionMessage.ViewRequest.NEWEST_STARTED)
+                        rolloutId.equals(Look.NEWEST_STARTED)
                                 ? newestStarted(state, current)
                                 : rolloutDeployment(state, job, rolloutId)),
                 state.level());

@@ -31,9 +31,8 @@ import org.jspecify.annotations.Nullable;
  * leader go on. A repetition names its rollout, so it changes nothing once that has ended. Owned by
  * {@link FederationState}.
  */
-final class UndeliveredAborts {
-    /** In place of an intent of the watcher, marks the requests of this class. */
-    static final long INTENT_ID = Long.MIN_VALUE + 2;
+final class UndeliveredAborts implements RegionSender {
+    private static final long INTENT_ID = Long.MIN_VALUE + 2;
 
     /** The pause after a denial, in which the other region may get its copy of the token. */
     private static final long DENIED_RETRY_MS = 5_000;
@@ -52,8 +51,13 @@ final class UndeliveredAborts {
         this.proposalTokens = proposalTokens;
     }
 
-    /** Begins to deliver all rows of {@code view}; earlier requests have been forgotten. */
-    void start(StateView view) {
+    @Override
+    public long intentId() {
+        return INTENT_ID;
+    }
+
+    @Override
+    public void start(StateView view) {
         clear();
         for (AbortIntent.Key key : AbortIntent.TABLE.keys(view)) {
             AbortIntent intent = readable(key, view);
@@ -72,7 +76,8 @@ final class UndeliveredAborts {
         }
     }
 
-    void clear() {
+    @Override
+    public void clear() {
         aborts.clear();
         due.clear();
     }
@@ -99,11 +104,13 @@ final class UndeliveredAborts {
         }
     }
 
-    long nextDeadlineMs() {
+    @Override
+    public long nextDeadlineMs() {
         return due.nextMs();
     }
 
-    void onTime(StateView view, long nowMs, FederationOutput output) {
+    @Override
+    public void onTime(StateView view, long nowMs, FederationOutput output) {
         for (AbortIntent.Key key : due.takeDue(nowMs)) {
             if (directory.isKnown(key.region()) && !directory.isOwn(key.region())) {
                 send(key, Objects.requireNonNull(aborts.get(key)).version(), view, nowMs, output);
@@ -121,8 +128,9 @@ final class UndeliveredAborts {
         requests.open(key.region(), INTENT_ID, false, id -> new CommandRequest(id, abort, token), nowMs, output);
     }
 
-    /** The response to a request of this class; null if it timed out. {@code view} is the newest of this region. */
-    void answered(Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
+    @Override
+    public void answered(
+            Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
         CommandRequest sent = (CommandRequest) request.request;
         MoveRollout move = (MoveRollout) sent.command();
         AbortIntent.Key key = new AbortIntent.Key(move.job(), request.region, move.rolloutId());

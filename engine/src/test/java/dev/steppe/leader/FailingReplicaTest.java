@@ -13,6 +13,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.region.AwaitedDecision;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -78,6 +79,26 @@ final class FailingReplicaTest {
         server.post(new GatewayMessage.Propose(3, promote));
         server.pass(2_000);
         assertEquals(List.of(200), sizes());
+    }
+
+    @Test
+    void anAutomaticPromotionNeedsAttentionWhileACanaryFailsItsCheck() {
+        run(5, 1);
+        log.submit(Job.of(
+                "web",
+                TaskGroup.of("g", 1, Task.of("t", "exec", 200, 64)).withUpdate(Update.DEFAULT.withCanary(1, true))));
+        server.pass(2_000);
+
+        report(1, true);
+        assertEquals(
+                "Version 1 waits for a canary of group g, which is no longer healthy: mend the cause, or fail the deployment.",
+                AwaitedDecision.of(log.view(), WEB));
+
+        report(1, false);
+        server.pass(5_000);
+        server.pass(2_000);
+        assertEquals(List.of(200), sizes());
+        assertEquals("", AwaitedDecision.of(log.view(), WEB));
     }
 
     @Test

@@ -337,6 +337,7 @@ final class SecondActionTest {
         world.cutOff.clear();
         world.runFor(HOUR_MS);
         assertEquals(List.of("v1", "v2", "v0"), releases());
+        assertEquals(List.of("", "Version 2 waits for an approval: release it, or abort.", ""), decisions());
 
         command("b", verb, Map.of());
         world.runFor(60_000);
@@ -345,6 +346,85 @@ final class SecondActionTest {
         assertEquals(
                 verb.equals("abort") ? DeploymentStatus.FAILED : DeploymentStatus.CANCELLED,
                 world.part("a", first).status());
+    }
+
+    @Test
+    void aWithdrawnVersionDoesNotMakeADeferredRegionGiveUpItsVersion() {
+        register();
+        awaitingApproval("v1");
+        world.cutOff.add("a");
+        world.submit("b", app("v2", Approval.FIRST, OnFailure.DEFAULT), deferring("a"));
+        world.runFor(60_000);
+        long token = world.submit("b", app("withdrawn", Approval.NONE, OnFailure.DEFAULT), deferring("a"));
+        world.runUntil("b has staged it", () -> world.region("b").view().staged(WorldJobs.APP) != null);
+        world.cutOff.add("c");
+        world.runFor(60_000);
+        assertInstanceOf(Effect.Refused.class, world.responses.get(token));
+
+        world.cutOff.remove("a");
+        world.runFor(120_000);
+        assertEquals(List.of("v1", "v2", "v0"), releases());
+
+        world.cutOff.clear();
+        command("b", "release", Map.of());
+        world.runFor(60_000);
+        assertEquals(List.of("v2", "v2", "v2"), releases());
+    }
+
+    @Test
+    void aDeferredRegionNeedsAttentionWhileItCannotBeReached() {
+        stableOn("v1");
+        world.cutOff.add("c");
+        submit(stable(), REVERT);
+        world.runFor(60_000);
+        String wait = "Version 2 waits for c, which was deferred and cannot be reached: restore the connection,"
+                + " or remove it from the job.";
+        assertEquals(List.of(wait, wait, ""), decisions());
+
+        world.cutOff.clear();
+        world.runFor(60_000);
+
+        assertEquals(List.of("", "", ""), decisions());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCatchUpThatFailsOrIsAbortedNeedsAttentionUntilTheRegionsAgree(boolean isAborted) {
+        register();
+        world.region("c").worker.isOnHold = true;
+        submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("c"));
+        world.runUntil("c has started", () -> world.region("c").release().equals("v1"));
+        if (isAborted) {
+            command("abort", Map.of());
+        } else {
+            world.runUntil("c has failed", () -> world.region("c").release().equals("v0"));
+        }
+        world.region("c").worker.isOnHold = false;
+        world.runFor(60_000);
+        assertEquals(List.of("v1", "v1", "v0"), releases());
+        assertTrue(decisionIn("a").contains("another version serves in c"), decisionIn("a"));
+
+        submit(app("v1", Approval.NONE, OnFailure.DEFAULT));
+        world.runFor(60_000);
+
+        assertEquals(List.of("v1", "v1", "v1"), releases());
+        assertEquals(List.of("", "", ""), decisions());
+    }
+
+    @Test
+    void commandsInARegionThatIsCutOffConcernThePendingRolloutAndThenTheOlderOne() {
+        register();
+        world.region("b").worker.isOnHold = true;
+        String older = submit(WorldJobs.app("v1", REGIONS, 3, OnFailure.DEFAULT, true));
+        world.runUntil("b has started", () -> world.region("b").release().equals("v1"));
+        String newer = submit(app("v2", Approval.FIRST, OnFailure.DEFAULT));
+        world.cutOff.add("b");
+
+        assertEquals(
+                newer, command("b", "abort", Map.of("region", "b")).report().rolloutId());
+        world.runFor(1_000);
+
+        assertEquals(older, command("b", "status", Map.of()).report().rolloutId());
     }
 
     @Test

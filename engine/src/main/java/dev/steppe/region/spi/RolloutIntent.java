@@ -25,6 +25,9 @@ public sealed interface RolloutIntent {
      * @param regions queried in parallel
      */
     record Look(long requestId, JobKey job, String rolloutId, List<String> regions) implements RolloutIntent {
+        /** In place of a rollout's id: the newest rollout that has started in the region. Release 1.1.0 finds none. */
+        public static final String NEWEST_STARTED = "newest-started";
+
         /** Takes an ordered copy. */
         public Look {
             regions = List.copyOf(regions);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *       by the job or by hand; the region then needs attention.
  *   <li>L12: A deferred region catches up with a rollout that has succeeded. If operators have given it another
  *       version, the job needs attention.
- *   <li>L13: A rollout that waits for a region that cannot be reached needs attention, and names the region. A job that
- *       runs one release everywhere needs none.
+ *   <li>L13: A rollout that waits for a region that cannot be reached, or has deferred one, needs attention and names
+ *       it. A job that runs one release everywhere needs none.
  * </ul>
  */
 final class ServingChecker {
@@ -152,7 +152,9 @@ final class ServingChecker {
     String unreportedWait(SimRegion region) {
         Deployment open = newestOpen(region);
         RolloutMembership rollout = open == null ? null : open.membership();
-        if (open == null || rollout == null || open.status() == DeploymentStatus.RUNNING) {
+        if (open == null) {
+            return unreportedAbsence(region);
+        } else if (rollout == null || open.status() == DeploymentStatus.RUNNING) {
             return "";
         }
         for (String name : rollout.regions()) {
@@ -163,6 +165,18 @@ final class ServingChecker {
                 } else if (!decision.contains("an operator")) {
                     return "waits for " + name + ", which cannot be reached, and needs no attention";
                 }
+            }
+        }
+        return "";
+    }
+
+    private String unreportedAbsence(SimRegion source) {
+        for (SimRegion deferred : world.regions()) {
+            if (owedBy(source, deferred) != null
+                    && (world.isCut(source) || world.isCut(deferred))
+                    && !decision(source).contains(deferred.name())
+                    && !decision(source).contains("an operator")) {
+                return "has deferred " + deferred.name() + ", which cannot be reached, and needs no attention";
             }
         }
         return "";
