@@ -37,6 +37,7 @@ import dev.steppe.sim.Mutants;
 import dev.steppe.sim.SeedOutcome.Failure;
 import dev.steppe.workload.Workload;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,6 +46,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -74,6 +76,11 @@ class QueueMutantTest {
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scenes) throws Exception {
         assertEquals(each(scenes, scene -> "clean"), violatedRule(scenes));
         assertEquals(each(scenes, scene -> rule), Mutants.violatedRule(mutant, QueueMutantTest.class, scenes));
+    }
+
+    @Test
+    void blamesNoQueueForRoundsThatEveryQueueLoses() {
+        assertEquals("forced: clean", violatedRule("forced"));
     }
 
     /** Also runs in the program of a mutant. */
@@ -122,6 +129,7 @@ class QueueMutantTest {
                 case "gpus" -> waitForGpus();
                 case "by-priority", "by-age", "by-share", "by-quota" -> waitBesideSmallJobs(name);
                 case "passed" -> waitWhileUrgentJobsPass();
+                case "forced" -> loseEachRoundByForce();
                 case "second" -> waitAsSecondJob();
                 case "topology" -> {
                     node("b", NODE_MHZ);
@@ -249,6 +257,30 @@ class QueueMutantTest {
             for (int i = 0; i < 12; i++) {
                 submit(job("urgent-" + i, JobType.BATCH, 1, NODE_MHZ / 2, 2_900).withPriority(70));
                 world.run(1_000);
+            }
+        }
+
+        /** Half of each node comes free. PL20 gives one half to a later job, and PL13 the other to an urgent one. */
+        private void loseEachRoundByForce() {
+            reserve(ReservationConfig.BY_PRIORITY);
+            node("b", NODE_MHZ);
+            for (int i = 0; i < 4; i++) {
+                submit(job("first-" + i, JobType.BATCH, 1, NODE_MHZ / 2, LONG_MS));
+            }
+            submit(job("large", JobType.BATCH, 1, NODE_MHZ, 500).withPriority(55));
+            for (int round = 0; round < 5; round++) {
+                for (int ordinal = 0; ordinal < 2; ordinal++) {
+                    Allocation oldest = new Census(world.view())
+                            .liveOn(ordinal).stream()
+                                    .min(Comparator.comparingLong(Allocation::createIndex))
+                                    .orElseThrow();
+                    world.propose(new Command.StopJob(oldest.slot().job()));
+                }
+                submit(job("small-" + round, JobType.BATCH, 1, NODE_MHZ / 2, LONG_MS));
+                world.run(5_000);
+                submit(job("urgent-" + round, JobType.BATCH, 1, NODE_MHZ / 2, LONG_MS)
+                        .withPriority(70));
+                world.run(5_000);
             }
         }
 
