@@ -10,6 +10,7 @@ import dev.steppe.claim.StoredUse;
 import dev.steppe.keyvalue.AbortIntent;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.AutopilotConfig;
+import dev.steppe.keyvalue.CatchUpStatus;
 import dev.steppe.keyvalue.FederatedRegion;
 import dev.steppe.keyvalue.FollowerProgress;
 import dev.steppe.keyvalue.JobSource;
@@ -101,6 +102,7 @@ import java.util.TreeMap;
  *   <li>{@code acl/…}: see {@code AclTables}. Tokens are deleted after expiry.
  *   <li>{@code rollout-grant/NAMESPACE/JOB/VERSION}: {@code RolloutGrant}. Owned by the version's deployment.
  *   <li>{@code rollout-obstacle/NAMESPACE/JOB/}: {@code RolloutObstacle}. Owned by the job's deployments.
+ *   <li>{@code catch-up/NAMESPACE/JOB/REGION}: {@code CatchUpStatus}. Owned by the job's deployments.
  *   <li>{@code rollout-abort/NAMESPACE/JOB/REGION:ROLLOUT}: {@code AbortIntent}. Deleted when that region responds.
  *   <li>{@code global-stop/NAMESPACE/JOB/REGION:KIND}: {@code StopIntent}. Deleted when that region confirms.
  *   <li>{@code replication/…}: see {@code ReplicationStatus} and {@code ReplicationHistory}.
@@ -175,6 +177,7 @@ public final class AllTables {
             Tables.TASK_STATES,
             RolloutGrant.TABLE,
             RolloutObstacle.TABLE,
+            CatchUpStatus.TABLE,
             AbortIntent.TABLE,
             StopIntent.TABLE,
             AclTables.POLICIES,

@@ -286,7 +286,11 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
                 read(RolloutIntent.Look.NEWEST_STARTED);
                 return;
             }
-            abandonMs = goesOn ? Long.MAX_VALUE : Math.min(abandonMs, nowMs + SUCCESSOR_TICKS * settings.tickMs());
+            // Regions that do not answer are no sign that the newer rollout has ended.
+            boolean isUnknown = !readsStarted && status.ending() == StatusReason.NONE && !showsOtherRollout(looked);
+            abandonMs = goesOn || isUnknown
+                    ? Long.MAX_VALUE
+                    : Math.min(abandonMs, nowMs + SUCCESSOR_TICKS * settings.tickMs());
             if (goesOn && recordSupersession(status)) {
                 return; // Its response begins the next pass.
             }
@@ -297,6 +301,13 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
             } else {
                 nextPassMs = Math.min(nextPassMs, abandonMs);
             }
+        }
+
+        private boolean showsOtherRollout(Looked looked) {
+            return looked.seen().stream()
+                    .map(region -> region.view() == null ? null : region.view().deployment())
+                    .map(part -> part == null ? null : part.membership())
+                    .anyMatch(other -> other != null && !other.rolloutId().equals(rollout.rolloutId()));
         }
 
         /** A version may have arrived since the pass has read this region. */

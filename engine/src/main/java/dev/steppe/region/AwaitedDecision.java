@@ -1,7 +1,8 @@
 package dev.steppe.region;
 
+import dev.steppe.keyvalue.CatchUpStatus;
+import dev.steppe.keyvalue.CatchUpStatus.Phase;
 import dev.steppe.keyvalue.RolloutObstacle;
-import dev.steppe.keyvalue.RolloutObstacle.Cause;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.reason.ReasonCode;
@@ -13,6 +14,9 @@ import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Tells whether the deployment or rollout of a job goes on only after a person has decided, and on what. */
@@ -54,23 +58,25 @@ public final class AwaitedDecision {
                     : "an operator, as it was given up and nothing rolls it back: revert, retry or submit a correction";
         }
         Deployment served = CatchUps.servedBy(view, current.key());
-        RolloutMembership rollout = served == null ? null : served.membership();
-        if (served == null || rollout == null) {
-            return "";
-        }
-        List<String> diverged = RolloutObstacle.regionsOf(view, served, Cause.DIVERGED);
-        if (!diverged.isEmpty()) {
-            return "an operator, as another version serves in " + String.join(", ", diverged)
+        return served == null ? "" : ofDeferred(current, served, view);
+    }
+
+    private static String ofDeferred(JobVersion current, Deployment served, StateView view) {
+        Map<Phase, String> regions = Objects.requireNonNull(current.spec().multiregion()).regionNames().stream()
+                .sorted()
+                .collect(Collectors.groupingBy(
+                        region -> CatchUpStatus.phaseOf(view, served, region), Collectors.joining(", ")));
+        if (regions.containsKey(Phase.DIVERGED)) {
+            return "an operator, as another version serves in " + regions.get(Phase.DIVERGED)
                     + ": submit the version that all regions are to run";
+        } else if (regions.containsKey(Phase.FAILED)) {
+            return "an operator, as its catch-up has failed in " + regions.get(Phase.FAILED)
+                    + ": retry, or submit a correction";
+        } else if (regions.containsKey(Phase.UNREACHABLE)) {
+            return regions.get(Phase.UNREACHABLE)
+                    + ", which was deferred and cannot be reached: restore the connection, or remove it from the job";
         }
-        // The row may still name a region that took part, and was silent during the final release.
-        List<String> silent = RolloutObstacle.regionsOf(view, served, Cause.UNREACHABLE).stream()
-                .filter(region -> !rollout.regions().contains(region))
-                .toList();
-        return silent.isEmpty()
-                ? ""
-                : String.join(", ", silent) + ", which was deferred and cannot be reached: restore the connection,"
-                        + " or remove it from the job";
+        return "";
     }
 
     private static String ofOpen(Deployment deployment, StateView view) {
@@ -84,8 +90,8 @@ public final class AwaitedDecision {
         } else if (deployment.codedReason().code().equals(ReasonCode.PEER_FAILED)) {
             return "an operator, as another region has failed: release it, retry or abort";
         }
-        List<String> silent = RolloutObstacle.regionsOf(view, deployment, Cause.UNREACHABLE);
-        if (!silent.isEmpty() && deployment.status() != DeploymentStatus.RUNNING) {
+        List<String> silent = RolloutObstacle.regionsOf(view, deployment);
+        if (!silent.isEmpty() && (deployment.status() != DeploymentStatus.RUNNING || isSuperseded)) {
             return String.join(", ", silent) + ", which cannot be reached: restore the connection, retry with --defer "
                     + String.join(" --defer ", silent) + ", or abort";
         }

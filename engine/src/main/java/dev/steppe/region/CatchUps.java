@@ -2,6 +2,7 @@ package dev.steppe.region;
 
 import dev.steppe.command.Command;
 import dev.steppe.deadline.DeadlineQueue;
+import dev.steppe.keyvalue.CatchUpStatus.Phase;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.RolloutGrant;
 import dev.steppe.model.config.ApplyRule;
@@ -18,8 +19,10 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.PendingRequests.Pending;
 import dev.steppe.region.RegionMessage.CommandRequest;
+import dev.steppe.region.RegionMessage.CommandResponse;
 import dev.steppe.region.RegionMessage.Denied;
 import dev.steppe.region.RegionMessage.Request;
 import dev.steppe.region.RegionMessage.RequestId;
@@ -40,11 +43,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a version to the regions that its rollout has deferred. Nothing is stored for that: a region lags if the job
+ * Brings a version to the regions that its rollout has deferred. No stored row decides that: a region lags if the job
  * lists it, and the rollout of the version that serves here does not. The leader reads such a region until it responds,
  * and stages the version there under the id of that rollout, so any number of regions may do so. The region joins as
  * the last of the list, and its watcher starts it unless the rollout has failed elsewhere. A region that has a version
- * of its own is left alone. It is recorded as an obstacle, as is a region that does not respond. Owned by
+ * of its own is left alone. What the leader has read is recorded, but only to be shown. Owned by
  * {@link FederationState}.
  */
 final class CatchUps implements RegionSender {
@@ -194,8 +197,8 @@ final class CatchUps implements RegionSender {
         Lag lag = new Lag(sent.job, request.region);
         obstacles.reached(served.deployment, lag.region, response != null, view, output);
         if (!(response instanceof ViewResponse seen)) {
-            if (response instanceof Denied && request.request instanceof CommandRequest) {
-                obstacles.compared(served.deployment, lag.region, true, view, output);
+            if (refusesStage(request, response)) {
+                obstacles.compared(served.deployment, lag.region, Phase.DIVERGED, view, output);
             }
             due.set(lag, nowMs + RETRY_MS); // Also after a stage: only the next view shows that the region has it.
         } else if (!(request.request instanceof ViewRequest look)
@@ -207,25 +210,30 @@ final class CatchUps implements RegionSender {
             String token = served.tokenHash(view);
             send(lag, id -> new ViewRequest(id, lag.job, Look.NEWEST_STARTED, token), sent.withdrawn, nowMs, output);
         } else {
-            boolean hasDiverged = hasDiverged(seen.view(), served);
-            obstacles.compared(served.deployment, lag.region, hasDiverged, view, output);
-            if (hasDiverged) {
+            Phase phase = phaseOf(seen.view());
+            obstacles.compared(served.deployment, lag.region, phase, view, output);
+            if (phase != Phase.CAUGHT_UP) {
                 due.set(lag, nowMs + RETRY_MS);
             }
         }
     }
 
-    /**
-     * Whether the other region never had the rollout that serves here, or has another version since its catch-up failed
-     * or was aborted. {@code other} has the deployment of that rollout.
-     */
-    private static boolean hasDiverged(RegionView other, Served served) {
+    /** {@code other} is settled, and has its deployment of the rollout that serves here, if it ever had one. */
+    private static Phase phaseOf(RegionView other) {
         Deployment theirs = other.deployment();
-        return theirs == null
-                || (theirs.status().isAbsorbed()
-                        && !other.stopped()
-                        && other.version() != theirs.version().jobVersion()
-                        && other.sourceHash() != served.rollout.sourceHash());
+        if (theirs == null) {
+            return Phase.DIVERGED;
+        } else if (theirs.status() == DeploymentStatus.SUCCESSFUL) {
+            return Phase.CAUGHT_UP;
+        }
+        return theirs.status().isTerminal() && !other.stopped() ? Phase.FAILED : Phase.LAGGING;
+    }
+
+    /** A stage that only lost a race is sent again, and the next view ends the obstacle. */
+    private static boolean refusesStage(Pending request, @Nullable Response response) {
+        return request.request instanceof CommandRequest
+                && (response instanceof Denied
+                        || (response instanceof CommandResponse done && done.outcome() == VerbOutcome.REFUSED));
     }
 
     /** {@code other} has the newest rollout of the region that may lag. */
@@ -284,7 +292,7 @@ final class CatchUps implements RegionSender {
             send(lag, id -> new CommandRequest(id, stage, token), null, nowMs, output);
             return;
         }
-        obstacles.compared(served.deployment, lag.region, false, view, output);
+        obstacles.compared(served.deployment, lag.region, isBehind ? Phase.DIVERGED : Phase.LAGGING, view, output);
         if (isBehind || !isSettled(other)) {
             due.set(lag, nowMs + RETRY_MS); // The other version may be withdrawn.
         } else if (other.stopped()) {

@@ -1,8 +1,9 @@
 package dev.steppe.region;
 
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.CatchUpStatus;
+import dev.steppe.keyvalue.CatchUpStatus.Phase;
 import dev.steppe.keyvalue.RolloutObstacle;
-import dev.steppe.keyvalue.RolloutObstacle.Cause;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
@@ -15,9 +16,9 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the {@link RolloutObstacle} of a job equal to what the leader reads of other regions. It writes only a change.
- * The reads are repeated while there is an obstacle, so the next read makes up for a write that was lost. Owned by
- * {@link FederationState}.
+ * Keeps the {@link RolloutObstacle} and each {@link CatchUpStatus} of a job equal to what the leader reads of other
+ * regions. It writes only a change. The reads are repeated while there is an obstacle, so the next read makes up for a
+ * write that was lost. Owned by {@link FederationState}.
  */
 final class ObstacleRecorder {
     private final LongSupplier tokens;
@@ -34,43 +35,48 @@ final class ObstacleRecorder {
         if (open != null && rollout != null && rollout.rolloutId().equals(rolloutId)) {
             TreeSet<String> unreachable = new TreeSet<>(silent);
             unreachable.retainAll(rollout.regions()); // The read of a command also goes to other regions.
-            store(open, Cause.UNREACHABLE, unreachable, view, output);
+            store(open, unreachable, view, output);
         }
     }
 
     /** A region was read that the successful deployment {@code served} has deferred. */
-    void compared(Deployment served, String region, boolean hasDiverged, StateView view, FederationOutput output) {
-        mark(served, Cause.DIVERGED, region, hasDiverged, view, output);
+    void compared(Deployment served, String region, Phase phase, StateView view, FederationOutput output) {
+        Phase known = CatchUpStatus.phaseOf(view, served, region);
+        // A later rollout or a stop in that region does not undo its catch-up.
+        if (phase != known && !(known == Phase.CAUGHT_UP && phase == Phase.LAGGING)) {
+            CatchUpStatus.Key key = new CatchUpStatus.Key(served.job(), region);
+            propose(
+                    CatchUpStatus.TABLE.put(key, new CatchUpStatus(served.id(), phase), Command.ANY_INDEX),
+                    view,
+                    output);
+        }
     }
 
-    /** A region that {@code served} has deferred has responded, or not. A job has one obstacle, and divergence wins. */
+    /**
+     * A region that {@code served} has deferred has responded, or not. Silence does not replace what was read before.
+     */
     void reached(Deployment served, String region, boolean hasResponded, StateView view, FederationOutput output) {
-        if (RolloutObstacle.regionsOf(view, served, Cause.DIVERGED).isEmpty()) {
-            mark(served, Cause.UNREACHABLE, region, !hasResponded, view, output);
+        Phase known = CatchUpStatus.phaseOf(view, served, region);
+        if (known == Phase.LAGGING || known == Phase.UNREACHABLE) {
+            compared(served, region, hasResponded ? Phase.LAGGING : Phase.UNREACHABLE, view, output);
         }
     }
 
-    private void mark(
-            Deployment served, Cause cause, String region, boolean hinders, StateView view, FederationOutput output) {
-        TreeSet<String> regions = new TreeSet<>(RolloutObstacle.regionsOf(view, served, cause));
-        if (hinders) {
-            regions.add(region);
-        } else {
-            regions.remove(region);
+    private void store(Deployment open, Set<String> unreachable, StateView view, FederationOutput output) {
+        RolloutObstacle obstacle = new RolloutObstacle(open.id(), List.copyOf(unreachable));
+        if (!obstacle.regions().equals(RolloutObstacle.regionsOf(view, open))) {
+            propose(
+                    unreachable.isEmpty()
+                            ? RolloutObstacle.TABLE.delete(open.job(), Command.ANY_INDEX)
+                            : RolloutObstacle.TABLE.put(open.job(), obstacle, Command.ANY_INDEX),
+                    view,
+                    output);
         }
-        store(served, cause, regions, view, output);
     }
 
-    private void store(
-            Deployment deployment, Cause cause, Set<String> regions, StateView view, FederationOutput output) {
-        RolloutObstacle obstacle = new RolloutObstacle(deployment.id(), cause, List.copyOf(regions));
-        if (!view.follows(ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES)
-                || obstacle.regions().equals(RolloutObstacle.regionsOf(view, deployment, cause))) {
-            return;
+    private void propose(Command.WriteKeyValues.Write write, StateView view, FederationOutput output) {
+        if (view.follows(ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES)) {
+            output.addEffect(new Effect.Propose(tokens.getAsLong(), new Command.WriteKeyValues(List.of(write))));
         }
-        Command.WriteKeyValues.Write write = regions.isEmpty()
-                ? RolloutObstacle.TABLE.delete(deployment.job(), Command.ANY_INDEX)
-                : RolloutObstacle.TABLE.put(deployment.job(), obstacle, Command.ANY_INDEX);
-        output.addEffect(new Effect.Propose(tokens.getAsLong(), new Command.WriteKeyValues(List.of(write))));
     }
 }

@@ -339,6 +339,12 @@ final class SecondActionTest {
         assertEquals(List.of("v1", "v2", "v0"), releases());
         assertEquals(List.of("", "Version 2 waits for an approval: release it, or abort.", ""), decisions());
 
+        world.cutOff.add("a");
+        world.runFor(60_000);
+        assertEquals("v1", world.region("a").release());
+        assertTrue(decisionIn("a").contains("b, c, which cannot be reached"), decisionIn("a"));
+        world.cutOff.clear();
+
         command("b", verb, Map.of());
         world.runFor(60_000);
 
@@ -383,16 +389,20 @@ final class SecondActionTest {
 
         world.cutOff.clear();
         world.runFor(60_000);
+        assertEquals(List.of("", "", ""), decisions());
 
+        world.cutOff.add("c");
+        world.loseLeader(world.region("a"));
+        world.runFor(60_000);
         assertEquals(List.of("", "", ""), decisions());
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCatchUpThatFailsOrIsAbortedNeedsAttentionUntilTheRegionsAgree(boolean isAborted) {
+    @CsvSource({"false, true", "true, true", "true, false"})
+    void aCatchUpThatFailsOrIsAbortedNeedsAttentionUntilTheRegionsAgree(boolean isAborted, boolean autoReverts) {
         register();
         world.region("c").worker.isOnHold = true;
-        submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("c"));
+        submit(WorldJobs.app("v1", REGIONS, 1, OnFailure.DEFAULT, autoReverts), deferring("c"));
         world.runUntil("c has started", () -> world.region("c").release().equals("v1"));
         if (isAborted) {
             command("abort", Map.of());
@@ -401,8 +411,8 @@ final class SecondActionTest {
         }
         world.region("c").worker.isOnHold = false;
         world.runFor(60_000);
-        assertEquals(List.of("v1", "v1", "v0"), releases());
-        assertTrue(decisionIn("a").contains("another version serves in c"), decisionIn("a"));
+        assertEquals(List.of("v1", "v1", autoReverts ? "v0" : "v1"), releases());
+        assertTrue(decisionIn("a").contains("its catch-up has failed in c"), decisionIn("a"));
 
         submit(app("v1", Approval.NONE, OnFailure.DEFAULT));
         world.runFor(60_000);

@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AbortIntent;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.CatchUpStatus;
 import dev.steppe.keyvalue.FederatedRegion;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Receipts;
@@ -26,6 +27,7 @@ final class KeyValueGrowth {
             Tables.SIGNING_KEYS,
             RolloutGrant.TABLE,
             RolloutObstacle.TABLE,
+            CatchUpStatus.TABLE,
             AbortIntent.TABLE,
             SkippedLaunch.TABLE,
             VariableLock.TABLE,

@@ -6,6 +6,7 @@ import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.keyvalue.CatchUpStatus;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.RolloutObstacle;
 import dev.steppe.keyvalue.SkippedLaunch;
@@ -103,6 +104,10 @@ public final class JobConditions {
                 if (owner != null) {
                     changed.add(owner);
                 }
+            }
+            CatchUpStatus.Key deferred = CatchUpStatus.TABLE.keyOf(key);
+            if (deferred != null) {
+                changed.add(deferred.job());
             }
         }
         noteDrains(before, after);
