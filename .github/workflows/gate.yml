@@ -8,6 +8,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25, cache: maven }
+      - uses: ./.github/actions/maven
       - uses: ./.github/actions/gate
         with:
           build: mvn -B -ntp -q package -DskipTests

@@ -17,6 +17,7 @@ jobs:
       - id: runtime
         uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25 }
+      - uses: ./.github/actions/maven
       - name: Build twice, and compare
         env:
           RUNTIME: ${{ steps.runtime.outputs.path }}

@@ -1,5 +1,5 @@
 name: Run tests as root
-description: Sets up the JDK, Python and micromamba, and runs a script of .ci, which installs the other tools.
+description: Sets up the JDK, Maven, Python and micromamba, and runs a script of .ci, which installs the other tools.
 inputs:
   command: { description: The script and its options., required: true }
 runs:
@@ -8,6 +8,7 @@ runs:
     - id: newest
       uses: actions/setup-java@v6
       with: { distribution: temurin, java-version: 25 }
+    - uses: ./.github/actions/maven
     - uses: actions/setup-python@v6
       with: { python-version-file: .python-version }
     - uses: mamba-org/setup-micromamba@v3

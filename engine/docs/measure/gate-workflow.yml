@@ -8,7 +8,8 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25, cache: maven }
-      # The repository of Steppe, and the commit or tag whose gate you want.
+      # The repository of Steppe, and the commit or tag whose gate you want. Building the gate needs its Maven.
+      - uses: OWNER/steppe/.github/actions/maven@REF
       - uses: OWNER/steppe/.github/actions/gate@REF
         with:
           build: mvn -B -ntp -q package -DskipTests
