@@ -280,8 +280,9 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         public void looked(Looked looked, long nowMs) {
             passListener.accept(RolloutEvaluator.this);
             unansweredCount--;
-            boolean goesOn = RolloutRules.goesOnWithout(rollout, looked);
-            if (!goesOn && !readsStarted && RolloutRules.hidesEarlierRollout(looked)) {
+            boolean isAbandoned = RolloutRules.hasLostItsTurn(rollout, looked);
+            boolean goesOn = !isAbandoned && RolloutRules.goesOnWithout(rollout, looked);
+            if (!isAbandoned && !goesOn && !readsStarted && RolloutRules.hidesEarlierRollout(looked)) {
                 readsStarted = true;
                 read(RolloutIntent.Look.NEWEST_STARTED);
                 return;

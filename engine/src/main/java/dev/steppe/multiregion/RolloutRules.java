@@ -119,6 +119,22 @@ final class RolloutRules {
     }
 
     /**
+     * Whether a newer rollout, which was not withdrawn, has ended in the region of {@code superseded} before its turn.
+     */
+    static boolean hasLostItsTurn(RolloutMembership superseded, Looked newest) {
+        for (Looked.Seen region : newest.seen()) {
+            Deployment part = region.view() == null ? null : region.view().deployment();
+            RolloutMembership own = part == null ? null : part.membership();
+            if (part != null && own != null && region.region().equals(superseded.region())) {
+                return !own.rolloutId().equals(superseded.rolloutId())
+                        && part.status().isTerminal()
+                        && part.reason() != StatusReason.ABORTED;
+            }
+        }
+        return false;
+    }
+
+    /**
      * Whether the newest rollout of some region has ended without having started anywhere, as a withdrawn one has. It
      * then hides the rollout before it, which may still be under way.
      */

@@ -53,7 +53,31 @@ final class RolloutStatus {
         if (statuses.stream().noneMatch(RegionStatus::hasRun)) {
             statuses.replaceAll(status -> withoutGuess(status, views.get(status.region())));
         }
+        Deployment succeeded = successWithout(rollout.region(), statuses);
+        if (succeeded != null) {
+            statuses.replaceAll(status -> status.isRead() || status.region().equals(rollout.region())
+                    ? status
+                    : new RegionStatus(status.region(), true, succeeded, false));
+        }
         return new RolloutStatus(rollout, statuses, views.get(rollout.region()));
+    }
+
+    /**
+     * The deployment of a region in which the rollout has succeeded without {@code region}, which is thus catching up;
+     * null if there is none. That deployment stands for the regions that do not answer: the rollout is over, and a
+     * region that was lost since must not keep a version, such as a revert, from one that has returned.
+     */
+    private static @Nullable Deployment successWithout(String region, List<RegionStatus> statuses) {
+        for (RegionStatus status : statuses) {
+            Deployment part = status.deployment();
+            RolloutMembership theirs = part == null ? null : part.membership();
+            if (theirs != null
+                    && status.is(DeploymentStatus.SUCCESSFUL)
+                    && !theirs.regions().contains(region)) {
+                return part;
+            }
+        }
+        return null;
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.region.spi.RegionView;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +49,14 @@ final class RolloutWaits {
         } else if (regions.stream().noneMatch(region -> region.is(DeploymentStatus.SUCCESSFUL))) {
             return "the rollout to succeed; it catches up then";
         }
-        return view.stopped()
-                ? "an operator, as the job is stopped there: retry"
+        if (view.stopped()) {
+            return "an operator, as the job is stopped there: retry";
+        }
+        Deployment own = view.deployment();
+        RolloutMembership other = own == null ? null : own.membership();
+        return other != null && Collections.disjoint(other.regions(), rollout.regions())
+                ? "an operator, unless it catches up within seconds: it has a version of its own, so submit the one"
+                        + " that all regions are to run"
                 : "its catch-up; if that does not begin within seconds, retry";
     }
 

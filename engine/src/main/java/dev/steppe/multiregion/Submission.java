@@ -304,11 +304,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
         }
         open.remove(region);
         if (!isStaged && refusal.isEmpty()) {
-            refusal = response.outcome() == VerbOutcome.UNKNOWN
-                    ? "region " + region
-                            + " did not answer whether it registered the job; it is taken back everywhere: "
-                            + "submit again"
-                    : "region " + region + " did not register the job: " + response.detail();
+            refusal = whyNotStaged(response);
         }
         if (phase == Phase.STAGING_REST) {
             proceed(nowMs);
@@ -320,6 +316,17 @@ final class Submission implements IntentOutbox.ResponseHandler {
         } else {
             abort();
         }
+    }
+
+    private String whyNotStaged(Answered response) {
+        String region = "region " + response.region();
+        RegionView view = response.view();
+        if (response.outcome() == VerbOutcome.UNKNOWN) {
+            return region + " did not answer whether it registered the job; it is taken back everywhere: submit again";
+        }
+        boolean isOvertaken = view != null && view.highestVersion() >= version;
+        return region + " did not register the job: " + response.detail()
+                + (isOvertaken ? "; another version came first: look at the job, then submit again" : "");
     }
 
     /**

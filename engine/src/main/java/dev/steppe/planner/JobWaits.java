@@ -144,14 +144,15 @@ final class JobWaits {
         if (deployment.status().isTerminal()) {
             return;
         }
+        boolean isSuperseded = deployment.codedReason().code().equals(ReasonCode.SUPERSEDED);
         if (deployment.status() == DeploymentStatus.PAUSED || deployment.isHeld()) {
             add(ReasonCode.AWAITS_RESUMPTION, "", 0, 0);
-        } else if (deployment.status() != DeploymentStatus.RUNNING) {
+        } else if (deployment.status() != DeploymentStatus.RUNNING || (deployment.isBaking() && isSuperseded)) {
             add(ReasonCode.AWAITS_OTHER_REGIONS, "", 0, 0);
         } else if (membership != null && deployment.isBaking()) {
             boolean isUnapproved = membership.stallByMs() == RolloutMembership.UNAPPROVED_MS;
             add(
-                    isUnapproved ? ReasonCode.AWAITS_PROMOTION : ReasonCode.AWAITS_HEALTH,
+                    isUnapproved ? ReasonCode.AWAITS_APPROVAL : ReasonCode.AWAITS_HEALTH,
                     "",
                     0,
                     isUnapproved ? 0 : membership.stallByMs());

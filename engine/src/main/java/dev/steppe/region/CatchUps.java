@@ -191,7 +191,7 @@ final class CatchUps implements RegionSender {
             Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
         InFlight sent = inFlightTo(request.region).remove(request.request.id().sequence());
         Served served = sent == null ? null : Served.of(view, sent.job);
-        if (sent == null || served == null) {
+        if (sent == null || served == null || served.deferred(request.region) == null) {
             return;
         }
         Lag lag = new Lag(sent.job, request.region);

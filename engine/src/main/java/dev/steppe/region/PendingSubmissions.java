@@ -68,14 +68,14 @@ final class PendingSubmissions {
     /** Passes a submission to the watcher, or refuses it at once. */
     void submit(long clientToken, Submission submission, StateView view, FederationOutput output) {
         Job job = submission.job();
-        String refusal = refusal(job);
+        boolean isRevert = submission.options().isRevert() && isStable(job, view);
+        String refusal = refusal(job, isRevert);
         if (!refusal.isEmpty()) {
             output.addEffect(new Effect.Refused(clientToken, refusal));
             return;
         }
-        RolloutOptions options = submission.options().toBuilder()
-                .revert(submission.options().isRevert() && isStable(job, view))
-                .build();
+        RolloutOptions options =
+                submission.options().toBuilder().revert(isRevert).build();
         open.put(++lastTicket, new Open(clientToken, submission, options));
         output.addEvent(new RolloutEvent.Submitted(
                 lastTicket,
@@ -203,15 +203,16 @@ final class PendingSubmissions {
         }
     }
 
-    private String refusal(Job job) {
+    /** A revert defers a region that has left the federation, like any other that does not respond. */
+    private String refusal(Job job, boolean isRevert) {
         Multiregion multiregion = job.multiregion();
         if (multiregion == null) {
             return "the job names no regions: submit it as a job of one region";
         }
         for (String region : multiregion.regionNames()) {
-            if (!directory.isKnown(region)) {
+            if (!directory.isKnown(region) && !isRevert) {
                 return "region " + region + " of the job is not federated with this one; known are "
-                        + String.join(", ", directory.regions());
+                        + String.join(", ", directory.regions()) + ": join it, or remove it from the job";
             }
         }
         boolean isOpen = submissionOf(job.key()) != null;

@@ -27,6 +27,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.region.AwaitedDecision;
 import dev.steppe.region.FederationOutput;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.RegionMessage;
@@ -311,9 +312,12 @@ final class RolloutAccessTest {
         world.cutOff.clear();
         world.runFor(60_000);
         assertEquals("v0", world.region("b").release());
+        String decision = AwaitedDecision.of(world.region("a").view(), WorldJobs.APP);
+        assertTrue(decision.contains("another version serves in b"), decision);
 
         putToken(List.of("b"), GLOBAL, 0);
         world.runFor(60_000);
+        assertEquals("", AwaitedDecision.of(world.region("a").view(), WorldJobs.APP));
         assertEquals(DeploymentStatus.SUCCESSFUL, world.part("b", rollout).status());
     }
 

@@ -15,6 +15,7 @@ import dev.steppe.model.job.RolloutStrategy;
 import dev.steppe.model.job.RolloutStrategy.Approval;
 import dev.steppe.model.job.RolloutStrategy.Commit;
 import dev.steppe.model.job.RolloutStrategy.Waiting;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -391,10 +392,74 @@ final class SecondActionTest {
         world.runFor(60_000);
         assertEquals(List.of("", "", ""), decisions());
 
-        world.cutOff.add("c");
+        world.apply("c", new Command.StopJob(WorldJobs.APP));
         world.loseLeader(world.region("a"));
         world.runFor(60_000);
+        world.cutOff.add("c");
+        world.runFor(120_000);
         assertEquals(List.of("", "", ""), decisions());
+    }
+
+    @Test
+    void aRegionCatchesUpWithARevertAlthoughAnotherIsLostByThen() {
+        stableOn("v1");
+        world.cutOff.add("c");
+        String revert = submit(stable(), REVERT);
+        world.runFor(60_000);
+
+        world.cutOff.set(0, "b");
+        world.runFor(60_000);
+
+        assertSuccessful(revert, "v0");
+        assertEquals("", decisionIn("a") + decisionIn("c"));
+    }
+
+    @Test
+    void aRevertGoesOnWithoutARegionThatHasLeftTheFederation() {
+        stableOn("v1");
+        world.cutOff.add("c");
+        world.region("a").leader.federation.setOtherRegions(new TreeMap<>(Map.of("b", List.of(1, 2))));
+
+        submit(stable(), REVERT);
+        world.runFor(60_000);
+
+        assertEquals(List.of("v0", "v0", "v1"), releases());
+        assertTrue(decisionIn("a").contains("c, which was deferred"), decisionIn("a"));
+    }
+
+    @Test
+    void aDeferredRegionThatIsRemovedFromTheJobNeedsNoAttention() {
+        stableOn("v1");
+        world.cutOff.add("c");
+        submit(stable(), REVERT);
+        world.runFor(60_000);
+
+        submit(WorldJobs.app("v0", List.of("a", "b"), 1, OnFailure.DEFAULT, true));
+        world.runFor(60_000);
+
+        assertEquals(List.of("", "", ""), decisions());
+    }
+
+    @Test
+    void aDeferredRegionNeedsAttentionIfItsLevelIsTooLowForTheVersion() {
+        world.region("c").holdAt(3);
+        register();
+        Job job = app("v1", Approval.NONE, OnFailure.DEFAULT);
+        submit(job.withTopology(Topology.prefer("${node.datacenter}")), deferring("c"));
+        world.runFor(60_000);
+
+        assertEquals(List.of("v1", "v1", "v0"), releases());
+        assertTrue(decisionIn("a").contains("another version serves in c"), decisionIn("a"));
+    }
+
+    @Test
+    void aRegionAbandonsItsVersionWhenTheCorrectionGivesWayToOneWithoutIt() {
+        blockedInAAndB();
+        awaitingApproval("v2");
+        submit(app("v3", Approval.FIRST, OnFailure.DEFAULT), deferring("b"));
+        world.runFor(60_000);
+
+        assertEquals("v0", world.region("b").release());
     }
 
     @ParameterizedTest
@@ -734,6 +799,8 @@ final class SecondActionTest {
         String wait =
                 "Version 1 waits for an operator, as another version serves in %s: submit the version that all regions are to run.";
         assertEquals(List.of(wait.formatted("c"), wait.formatted("c"), wait.formatted("a, b")), decisions());
+        String advice = command("status", Map.of()).report().regions().getLast().waitsFor();
+        assertTrue(advice.endsWith("submit the one that all regions are to run"), advice);
 
         submit(app("v2", Approval.NONE, OnFailure.DEFAULT));
         world.runFor(60_000);

@@ -38,6 +38,7 @@ import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.JobState.Wait;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -431,7 +432,9 @@ final class JobWaitsTest {
                 .membership(new RolloutMembership("r", "a", List.of("a"), 1, OnFailure.DEFAULT, 1, 1, stallByMs))
                 .build();
         StateView view = region.viewWith(tx -> tx.putDeployment(deployment));
-        Wait wait = Wait.of(reason).withGroup(count == 0 ? "" : "g", count);
+        ReasonCode code = reason == Reason.PROMOTION ? ReasonCode.AWAITS_APPROVAL : reason.code();
+        Wait wait = Wait.ofCoded(code.reason()).withGroup(count == 0 ? "" : "g", count);
+        assertEquals(reason, wait.reason());
 
         assertEquals(
                 List.of(wait.withUntilMs(untilMs == 0 ? 0 : wallMs(untilMs))),

@@ -184,6 +184,8 @@ public final class ReasonCode {
             declare("awaits-client-stop", 4, "a client to stop allocations");
     public static final ReasonCode AWAITS_HEALTH = declare("awaits-health", 4, "the health of its deployment");
     public static final ReasonCode AWAITS_PROMOTION = declare("awaits-promotion", 4, "the promotion of its deployment");
+    public static final ReasonCode AWAITS_APPROVAL =
+            declare("awaits-approval", 5, "an approval of its rollout", AWAITS_PROMOTION);
     public static final ReasonCode AWAITS_RESUMPTION =
             declare("awaits-resumption", 4, "an operator to resume its deployment");
     public static final ReasonCode AWAITS_OTHER_REGIONS = declare("awaits-other-regions", 4, "other regions");
