@@ -158,7 +158,8 @@ final class StopCheck {
                 (row.transition().migrate()
                                 || MovesUnderWay.isIn(StoredMove.Phase.PLACING_INSTEAD, context.view(), stop.id()))
                         && !(hasFinishedItsWork(context, row)
-                                && context.job().spec().type() == JobType.BATCH);
+                                && context.job().spec().type() == JobType.BATCH)
+                        && !hasFailedByItself(context, row);
             case CANARY -> row.origin().canary();
             case UPDATED -> !context.isJobGone() && !context.isCurrent(row);
             case RESCHEDULED -> context.allocations().mayBeRescheduled();
@@ -186,6 +187,8 @@ final class StopCheck {
         }
         if (hasFinishedItsWork(context, row)) {
             return "allocation " + stop.id() + " is marked as lost, but has succeeded";
+        } else if (hasFailedByItself(context, row)) {
+            return "allocation " + stop.id() + " is marked as lost, but has failed";
         }
         NodeRow node = context.view().node(row.nodeId());
         boolean isNodeGone =
@@ -198,6 +201,15 @@ final class StopCheck {
                 && !row.isServerTerminal()
                 && !context.isJobGone()
                 && context.job().spec().type().runsToCompletion()
-                && context.view().follows(ApplyRule.SUCCESSES_ARE_NOT_LOST);
+                && context.view().follows(ApplyRule.ENDS_ARE_NOT_LOST);
+    }
+
+    /** A failure of batch work may be its job's outcome. A move or a loss would undo that, and cost no attempt. */
+    private static boolean hasFailedByItself(PlanContext context, AllocationCursor row) {
+        return row.status().client() == ClientStatus.FAILED
+                && !row.isServerTerminal()
+                && !context.isJobGone()
+                && context.job().spec().type() == JobType.BATCH
+                && context.view().follows(ApplyRule.ENDS_ARE_NOT_LOST);
     }
 }

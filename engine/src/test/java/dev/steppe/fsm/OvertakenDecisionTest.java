@@ -18,6 +18,7 @@ import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Held;
@@ -26,6 +27,8 @@ import dev.steppe.model.placement.Plan;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Another entry comes between the view of a planner and its plan or conclusion. */
 final class OvertakenDecisionTest {
@@ -55,17 +58,31 @@ final class OvertakenDecisionTest {
         assertEquals(1, row(1).history().tracker().attempts().size());
     }
 
-    @Test
-    void migrationDoesNotStopWorkThatHasSucceeded() {
+    @ParameterizedTest
+    @EnumSource(names = {"SUCCEEDED", "FAILED"})
+    void migrationDoesNotStopWorkThatHasEnded(Allocation.Outcome outcome) {
         History.Transition migrate = new History.Transition(true, false, false, false);
         world.apply(new Command.MarkAllocations(List.of(row(0).id()), migrate, Evaluation.Trigger.NODE_DRAIN));
         Plan.Stop stop = new Plan.Stop(row(0).id(), false, Plan.StopReason.MIGRATING);
         Plan plan = world.plan(evalId, JOB.key(), List.of(), List.of(stop), Plan.DeploymentChange.NONE);
-        ReportItem success = ReportItem.ended(row(0).id(), Allocation.Outcome.SUCCEEDED);
-        world.apply(Command.Report.of(new NodeReport("large", List.of(success))));
+        world.apply(Command.Report.of(new NodeReport("large", List.of(ReportItem.ended(row(0).id(), outcome)))));
 
         assertFalse(world.commit(plan).isFull());
 
+        assertFalse(row(0).isServerTerminal());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SUCCEEDED", "FAILED"})
+    void lossDoesNotStopWorkThatHasEnded(Allocation.Outcome outcome) {
+        world.apply(new Command.SetNodeStatus(List.of("large"), NodeStatus.DOWN));
+        Plan.Stop stop = new Plan.Stop(row(0).id(), true, Plan.StopReason.LOST);
+        Plan plan = world.plan(evalId, JOB.key(), List.of(), List.of(stop), Plan.DeploymentChange.NONE);
+        world.apply(Command.Report.of(new NodeReport("large", List.of(ReportItem.ended(row(0).id(), outcome)))));
+
+        assertFalse(world.commit(plan).isFull());
+
+        assertTrue(row(0).status().endedAs(outcome));
         assertFalse(row(0).isServerTerminal());
     }
 

@@ -482,10 +482,10 @@ public enum ApplyRule {
      */
     SILENT_SHUTDOWNS_ARE_AWAITED(5),
     /**
-     * A plan that loses or migrates a batch allocation is refused if the allocation has succeeded meanwhile. Before,
-     * the plan stops it, and its work is done again.
+     * A plan that loses or migrates a batch allocation is refused if the allocation has succeeded or failed meanwhile.
+     * Before, the plan stops it, and its work is done again.
      */
-    SUCCESSES_ARE_NOT_LOST(5),
+    ENDS_ARE_NOT_LOST(5),
     /**
      * A failed allocation is not stopped if the placement that reschedules it is refused. Before, it is stopped, and
      * its name is filled like a new one, with all its attempts left.
