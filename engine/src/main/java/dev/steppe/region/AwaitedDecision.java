@@ -30,9 +30,14 @@ public final class AwaitedDecision {
             return sentence(open.version().jobVersion(), ofOpen(open, view));
         }
         JobVersion current = view.job(job);
-        boolean isSpread =
-                current != null && !current.stopped() && current.spec().multiregion() != null;
-        return current != null && isSpread ? sentence(current.version(), ofEnded(current, view)) : "";
+        if (current == null || current.stopped()) {
+            return "";
+        } else if (current.spec().multiregion() != null) {
+            return sentence(current.version(), ofEnded(current, view));
+        }
+        return FailedVersions.hasFailed(current, view)
+                ? sentence(current.version(), "an operator, as nothing rolls it back: revert, or submit a correction")
+                : "";
     }
 
     /** Null if all deployments of the job have ended. */

@@ -13,6 +13,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.region.AwaitedDecision;
 import java.util.Comparator;
 import java.util.List;
@@ -98,6 +99,22 @@ final class FailingReplicaTest {
         server.pass(5_000);
         server.pass(2_000);
         assertEquals(List.of(200), sizes());
+        assertEquals("", AwaitedDecision.of(log.view(), WEB));
+    }
+
+    @Test
+    void aFailedDeploymentThatNothingRollsBackNeedsAttentionUntilItIsCorrected() {
+        run(5, 1);
+        submit(1, 200);
+        long deploymentId = log.view().deploymentsOfJob(WEB).getLast().id();
+
+        server.post(new GatewayMessage.Propose(2, new Command.FailDeployment(deploymentId, StatusReason.OPERATOR, "")));
+        server.pass(2_000);
+        assertEquals(
+                "Version 1 waits for an operator, as nothing rolls it back: revert, or submit a correction.",
+                AwaitedDecision.of(log.view(), WEB));
+
+        submit(1, 300);
         assertEquals("", AwaitedDecision.of(log.view(), WEB));
     }
 
