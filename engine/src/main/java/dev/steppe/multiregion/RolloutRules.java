@@ -2,6 +2,7 @@ package dev.steppe.multiregion;
 
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -108,7 +109,9 @@ final class RolloutRules {
             RolloutMembership other = part == null ? null : part.membership();
             if (part == null || other == null) {
                 continue;
-            } else if (part.status() == DeploymentStatus.FAILED) {
+            } else if (part.status() == DeploymentStatus.FAILED
+                    || part.codedReason().code().equals(ReasonCode.PEER_FAILED)) {
+                // The region that failed may be none of those that were read.
                 failed.add(other.rolloutId());
             } else if (!part.status().isTerminal() && !other.regions().contains(superseded.region())) {
                 underWay.add(other.rolloutId());

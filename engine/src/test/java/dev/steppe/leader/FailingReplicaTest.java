@@ -108,8 +108,7 @@ final class FailingReplicaTest {
         submit(1, 200);
         long deploymentId = log.view().deploymentsOfJob(WEB).getLast().id();
 
-        server.post(new GatewayMessage.Propose(2, new Command.FailDeployment(deploymentId, StatusReason.OPERATOR, "")));
-        server.pass(2_000);
+        log.write(new Command.FailDeployment(deploymentId, StatusReason.OPERATOR, ""));
         assertEquals(
                 "Version 1 waits for an operator, as nothing rolls it back: revert, or submit a correction.",
                 AwaitedDecision.of(log.view(), WEB));

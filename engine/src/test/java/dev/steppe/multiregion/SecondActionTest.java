@@ -517,6 +517,21 @@ final class SecondActionTest {
     }
 
     @Test
+    void aDeferredRegionLearnsOfAFailureInARegionThatItsOwnRolloutHadDeferred() {
+        register();
+        world.cutOff.add("c");
+        awaitApproval("a", submit(app("v1", Approval.FIRST, OnFailure.DEFAULT), deferring("c")));
+        world.cutOff.set(0, "a");
+        world.region("c").worker.broken.add("v2");
+        world.submit("b", app("v2", Approval.NONE, OnFailure.DEFAULT), deferring("a"));
+        world.runFor(60_000);
+        world.cutOff.clear();
+        world.runFor(60_000);
+
+        assertEquals(List.of("v0", "v2", "v0"), releases());
+    }
+
+    @Test
     void aDroppedRegionKeepsASupersededVersionWhileTheNewerRolloutIsUnderWay() {
         register();
         awaitingApproval("v1");
