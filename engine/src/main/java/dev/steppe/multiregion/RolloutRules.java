@@ -109,7 +109,8 @@ final class RolloutRules {
             RolloutMembership other = part == null ? null : part.membership();
             if (part == null || other == null) {
                 continue;
-            } else if (part.status() == DeploymentStatus.FAILED
+            }
+            if (part.status() == DeploymentStatus.FAILED
                     || part.codedReason().code().equals(ReasonCode.PEER_FAILED)) {
                 // The region that failed may be none of those that were read.
                 failed.add(other.rolloutId());
