@@ -25,11 +25,6 @@ import org.jspecify.annotations.Nullable;
  * batch allocations have ended. The job is <em>overtaken</em> when that is no longer so, on any node or in any of its
  * accounts, because of allocations that later jobs have placed since. That may happen when a reservation moves to other
  * nodes, but not again and again. Nor may a later job delay its start by raising a time limit.
- *
- * <p>A round neither counts nor begins the count anew if its last place goes to a job that no reservation of the
- * waiting job may stop, and for which no other node had room. Such arrivals defeat any queue. If a job needs all of
- * node A or B, and half of each comes free, PL20 demands that a later job gets one half, and PL13 that a higher
- * priority then gets the other.
  */
 final class OvertakingChecker {
     private static final int OVERTAKEN_MAX = 2;
@@ -41,9 +36,6 @@ final class OvertakingChecker {
     private final Findings findings;
     private final QueueHistory history;
     private SortedMap<JobKey, Round> rounds = new TreeMap<>();
-    /** By the index of an entry that has changed allocations since the oldest round began, the view before it. */
-    private final SortedMap<Long, StateView> viewsBefore = new TreeMap<>();
-
     private long checkedMs;
 
     /** A change of any of these starts the count again. The job's row changes when the job places something. */
@@ -73,12 +65,8 @@ final class OvertakingChecker {
         StateView view = entry.after();
         // A held job does not wait for room. Its hold may begin and end between two checks.
         rounds.keySet().removeIf(job -> JobGate.of(view, job).isClosed());
-        viewsBefore
-                .headMap(rounds.values().stream().mapToLong(Round::index).min().orElse(view.index()))
-                .clear();
         for (Allocation row :
                 rounds.isEmpty() ? List.<Allocation>of() : view.journal().allocationRows()) {
-            viewsBefore.put(view.index(), entry.before());
             Allocation old = entry.before().allocation(row.id());
             if (old != null && old.origin().jobVersion() != row.origin().jobVersion()) {
                 checkUpdate(entry, old, row);
@@ -159,15 +147,10 @@ final class OvertakingChecker {
                 Predicate<Allocation> stayRightly =
                         row -> row.createIndex() > round.index() ? !overtakes(row, round) : !isBatch(row);
                 boolean isOvertaken = fitsBeside(stayRightly) && (isFirst() || fitsBesideJobsAhead(stayRightly));
-                if (isOvertaken && wasLostByForce(round, stay)) {
-                    count = round.overtakenCount();
-                    sinceMs = round.overtakenSinceMs();
-                } else {
-                    count = isOvertaken ? round.overtakenCount() + 1 : 0;
-                    sinceMs = count > 1 ? round.overtakenSinceMs() : sinceMs;
-                    boolean isBounded = count <= OVERTAKEN_MAX || lastOvertakenMs(round) <= sinceMs + IN_FLIGHT_MS;
-                    findings.check(isBounded, "PL21", "later jobs overtake again and again", blocked);
-                }
+                count = isOvertaken ? round.overtakenCount() + 1 : 0;
+                sinceMs = count > 1 ? round.overtakenSinceMs() : sinceMs;
+                boolean isBounded = count <= OVERTAKEN_MAX || lastOvertakenMs(round) <= sinceMs + IN_FLIGHT_MS;
+                findings.check(isBounded, "PL21", "later jobs overtake again and again", blocked);
             }
             if (!fitsBeside(row -> !isBatch(row))) {
                 return null;
@@ -176,38 +159,6 @@ final class OvertakingChecker {
             findings.metIf(awaitsNamedAmount(), EngineMark.WAITED_FOR_AMOUNT);
             findings.metIf(terms.policy().smallFirstMs() > 0 && isPassedBySize(), EngineMark.SMALL_WENT_FIRST);
             return new Round(terms, view.index(), backfillEndMs(view.index()), count, sinceMs);
-        }
-
-        /**
-         * Whether the job still had a place until a forced allocation took it. All others that {@code stay} count
-         * against the queue, even if the same entry has placed them.
-         */
-        private boolean wasLostByForce(Round round, Predicate<Allocation> stay) {
-            return census.all().stream()
-                    .filter(row -> row.createIndex() > round.index() && stay.test(row) && !overtakes(row, round))
-                    .mapToLong(Allocation::createIndex)
-                    .distinct()
-                    .anyMatch(index -> {
-                        Predicate<Allocation> after = stay.and(row -> row.createIndex() <= index);
-                        return !fitsBeside(after)
-                                && fitsBeside(after.and(row -> row.createIndex() < index || !isForced(row)));
-                    });
-        }
-
-        /** Whether PL13 demanded the allocation: the job could hold nothing against it, and no other node had room. */
-        private boolean isForced(Allocation row) {
-            StateView before = viewsBefore.get(row.createIndex());
-            JobVersion other = JobDemand.versionOf(row, view);
-            if (before == null
-                    || other == null
-                    || reservations.against(other, row.history().createTimeMs()).stream()
-                            .anyMatch(hold -> hold.job().key().equals(job.key()))) {
-                return false;
-            }
-            Outlook then = Outlook.present(new Census(before));
-            return IntStream.range(0, before.nodeCount())
-                    .filter(ordinal -> !before.nodeAt(ordinal).node().id().equals(row.nodeId()))
-                    .noneMatch(ordinal -> NodeUsage.fitsAnyGroup(then, ordinal, other.spec()));
         }
 
         /**

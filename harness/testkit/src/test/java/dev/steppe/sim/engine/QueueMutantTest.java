@@ -37,7 +37,6 @@ import dev.steppe.sim.Mutants;
 import dev.steppe.sim.SeedOutcome.Failure;
 import dev.steppe.workload.Workload;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,7 +45,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,7 +58,7 @@ class QueueMutantTest {
         "QM8, PL13, delay",
         "EM27, PL13, loss",
         "QM9, PL20, gpus",
-        "QM10, PL21, by-priority by-age by-share by-quota passed",
+        "QM10, PL21, by-priority by-age by-share by-quota",
         "QM10, PL21, whole:node:DISK whole:node:CORES whole:node:BANDWIDTH whole:quota:GPUS whole:quota:BANDWIDTH",
         "QM11, PL21, whole:limit:SEATS",
         "QM12, PL13, freed:node:BANDWIDTH",
@@ -76,11 +74,6 @@ class QueueMutantTest {
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scenes) throws Exception {
         assertEquals(each(scenes, scene -> "clean"), violatedRule(scenes));
         assertEquals(each(scenes, scene -> rule), Mutants.violatedRule(mutant, QueueMutantTest.class, scenes));
-    }
-
-    @Test
-    void blamesNoQueueForRoundsThatEveryQueueLoses() {
-        assertEquals("forced: clean", violatedRule("forced"));
     }
 
     /** Also runs in the program of a mutant. */
@@ -128,8 +121,6 @@ class QueueMutantTest {
                 }
                 case "gpus" -> waitForGpus();
                 case "by-priority", "by-age", "by-share", "by-quota" -> waitBesideSmallJobs(name);
-                case "passed" -> waitWhileUrgentJobsPass();
-                case "forced" -> loseEachRoundByForce();
                 case "second" -> waitAsSecondJob();
                 case "topology" -> {
                     node("b", NODE_MHZ);
@@ -241,47 +232,6 @@ class QueueMutantTest {
             submit(large);
             submit(job("small", JobType.BATCH, 30, NODE_MHZ / 2, 2_000));
             world.run(8_000);
-        }
-
-        /**
-         * Urgent jobs take the room that the large job holds on one node, while small jobs keep the other node busy.
-         */
-        private void waitWhileUrgentJobsPass() {
-            reserve(ReservationConfig.BY_PRIORITY);
-            node("b", NODE_MHZ);
-            for (int i = 0; i < 4; i++) {
-                submit(job("first-" + i, JobType.BATCH, 1, NODE_MHZ / 2, 4_000 + 200 * i));
-            }
-            submit(job("large", JobType.BATCH, 1, NODE_MHZ, 500).withPriority(55));
-            submit(job("small", JobType.BATCH, 200, NODE_MHZ / 2, 1_300));
-            for (int i = 0; i < 12; i++) {
-                submit(job("urgent-" + i, JobType.BATCH, 1, NODE_MHZ / 2, 2_900).withPriority(70));
-                world.run(1_000);
-            }
-        }
-
-        /** Half of each node comes free. PL20 gives one half to a later job, and PL13 the other to an urgent one. */
-        private void loseEachRoundByForce() {
-            reserve(ReservationConfig.BY_PRIORITY);
-            node("b", NODE_MHZ);
-            for (int i = 0; i < 4; i++) {
-                submit(job("first-" + i, JobType.BATCH, 1, NODE_MHZ / 2, LONG_MS));
-            }
-            submit(job("large", JobType.BATCH, 1, NODE_MHZ, 500).withPriority(55));
-            for (int round = 0; round < 5; round++) {
-                for (int ordinal = 0; ordinal < 2; ordinal++) {
-                    Allocation oldest = new Census(world.view())
-                            .liveOn(ordinal).stream()
-                                    .min(Comparator.comparingLong(Allocation::createIndex))
-                                    .orElseThrow();
-                    world.propose(new Command.StopJob(oldest.slot().job()));
-                }
-                submit(job("small-" + round, JobType.BATCH, 1, NODE_MHZ / 2, LONG_MS));
-                world.run(5_000);
-                submit(job("urgent-" + round, JobType.BATCH, 1, NODE_MHZ / 2, LONG_MS)
-                        .withPriority(70));
-                world.run(5_000);
-            }
         }
 
         /** The first job waits for disk all the time. The second needs most of the CPU, which small jobs share. */
