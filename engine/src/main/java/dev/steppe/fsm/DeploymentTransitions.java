@@ -178,7 +178,7 @@ final class DeploymentTransitions {
 
     /** The description that outlasts changes of an open status: that a newer version has begun. Else empty. */
     private static String supersessionOf(Deployment open) {
-        return open.codedReason().code().equals(ReasonCode.SUPERSEDED) ? open.description() : "";
+        return open.knowsOfSuccessor() ? open.description() : "";
     }
 
     private static Deployment stored(EntryTx entry, Deployment deployment) {

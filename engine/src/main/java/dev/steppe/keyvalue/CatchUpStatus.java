@@ -7,8 +7,8 @@ import dev.steppe.state.StateReads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a region is that a successful rollout has deferred, as the leader of this region last read it. The leader
- * writes the row, so that every server can show it; apply does not read it.
+ * The progress of a region that a successful rollout has deferred, as the leader of this region last read it. The
+ * leader writes the row, so that every server can show it; apply does not read it.
  *
  * @param deploymentId this region's deployment of the rollout
  */
@@ -31,7 +31,7 @@ public record CatchUpStatus(long deploymentId, Phase phase) {
         LAGGING,
         /** The region has not responded, and is not known to have the version. */
         UNREACHABLE,
-        /** The region keeps another version: its own, or because it cannot take this one. */
+        /** The region keeps another version: it has a version of its own, or cannot take the version of the rollout. */
         DIVERGED,
         /** The deployment of the catch-up has failed there, or was cancelled. */
         FAILED,

@@ -84,9 +84,7 @@ record RegionStatus(String region, boolean isRead, @Nullable Deployment deployme
 
     /** Whether it is open, and has recorded that a newer version has begun elsewhere. */
     boolean knowsOfSuccessor() {
-        return deployment != null
-                && !isTerminal()
-                && deployment.codedReason().code().equals(StatusReason.SUPERSEDED.code());
+        return deployment != null && deployment.knowsOfSuccessor();
     }
 
     /** Why the end of the rollout in this region ends it everywhere; NONE if it does not. */

@@ -280,7 +280,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         public void looked(Looked looked, long nowMs) {
             passListener.accept(RolloutEvaluator.this);
             unansweredCount--;
-            boolean isAbandoned = RolloutRules.hasLostItsTurn(rollout, looked);
+            boolean isAbandoned = RolloutRules.hasSuccessorEndedUnstarted(rollout, looked);
             boolean goesOn = !isAbandoned && RolloutRules.goesOnWithout(rollout, looked);
             if (!isAbandoned && !goesOn && !readsStarted && RolloutRules.hidesEarlierRollout(looked)) {
                 readsStarted = true;

@@ -125,7 +125,7 @@ final class RolloutRules {
     /**
      * Whether a newer rollout, which was not withdrawn, has ended in the region of {@code superseded} before its turn.
      */
-    static boolean hasLostItsTurn(RolloutMembership superseded, Looked newest) {
+    static boolean hasSuccessorEndedUnstarted(RolloutMembership superseded, Looked newest) {
         for (Looked.Seen region : newest.seen()) {
             Deployment part = region.view() == null ? null : region.view().deployment();
             RolloutMembership own = part == null ? null : part.membership();
@@ -139,11 +139,11 @@ final class RolloutRules {
     }
 
     /**
-     * Whether the newest rollout of some region has ended without having started anywhere, as a withdrawn one has. It
-     * then hides the rollout before it, which may still be under way.
+     * Whether the newest rollout of some region has ended without having started anywhere, as after a withdrawal. That
+     * rollout hides its predecessor, which may still be under way.
      */
     static boolean hidesEarlierRollout(Looked newest) {
-        Map<String, Boolean> isVoid = new HashMap<>(); // by rollout; its order has no effect
+        Map<String, Boolean> neverStarted = new HashMap<>(); // by rollout; its order has no effect
         for (Looked.Seen region : newest.seen()) {
             RegionView view = region.view();
             Deployment part = view == null ? null : view.deployment();
@@ -151,10 +151,10 @@ final class RolloutRules {
             if (view != null && part != null && rollout != null) {
                 boolean hasNeverStarted =
                         part.status().isTerminal() && part.version().jobVersion() > view.version();
-                isVoid.merge(rollout.rolloutId(), hasNeverStarted, Boolean::logicalAnd);
+                neverStarted.merge(rollout.rolloutId(), hasNeverStarted, Boolean::logicalAnd);
             }
         }
-        return isVoid.containsValue(true);
+        return neverStarted.containsValue(true);
     }
 
     /**

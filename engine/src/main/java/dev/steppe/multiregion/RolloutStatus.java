@@ -65,7 +65,7 @@ final class RolloutStatus {
     /**
      * The deployment of a region in which the rollout has succeeded without {@code region}, which is thus catching up;
      * null if there is none. That deployment stands for the regions that do not answer: the rollout is over, and a
-     * region that was lost since must not keep a version, such as a revert, from one that has returned.
+     * region that was lost since must not keep a version, such as a revert, from a returned region.
      */
     private static @Nullable Deployment successWithout(String region, List<RegionStatus> statuses) {
         for (RegionStatus status : statuses) {

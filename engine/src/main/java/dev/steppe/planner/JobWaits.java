@@ -21,6 +21,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.pipeline.JobGate;
+import dev.steppe.reconcile.CanaryHealth;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.reconcile.EndedAllocations;
 import dev.steppe.reconcile.Losses;
@@ -144,10 +145,10 @@ final class JobWaits {
         if (deployment.status().isTerminal()) {
             return;
         }
-        boolean isSuperseded = deployment.codedReason().code().equals(ReasonCode.SUPERSEDED);
         if (deployment.status() == DeploymentStatus.PAUSED || deployment.isHeld()) {
             add(ReasonCode.AWAITS_RESUMPTION, "", 0, 0);
-        } else if (deployment.status() != DeploymentStatus.RUNNING || (deployment.isBaking() && isSuperseded)) {
+        } else if (deployment.status() != DeploymentStatus.RUNNING
+                || (deployment.isBaking() && deployment.knowsOfSuccessor())) {
             add(ReasonCode.AWAITS_OTHER_REGIONS, "", 0, 0);
         } else if (membership != null && deployment.isBaking()) {
             boolean isUnapproved = membership.stallByMs() == RolloutMembership.UNAPPROVED_MS;
@@ -164,22 +165,18 @@ final class JobWaits {
     private void addProgress(Deployment.GroupState group) {
         Deployment.Canaries canaries = group.canaries();
         int lackingCount = group.desiredTotal() - group.healthyCount();
+        long untilMs = group.requireProgressByMs();
         if (canaries.isWaiting()) {
-            lackingCount = canaries.desiredCount()
-                    - (int) canaries.placed().stream().filter(this::isHealthy).count();
+            lackingCount = canaries.desiredCount() - CanaryHealth.healthyCount(view, group);
+            untilMs = group.isArmed() ? untilMs : 0; // No deadline runs once all canaries have been healthy.
         }
         if (unplacedGroups.contains(group.group()) && group.placedCount() <= group.healthyCount()) {
             return; // No allocation is on trial, and the next one has a wait of its own.
         } else if (lackingCount > 0) {
-            add(ReasonCode.AWAITS_HEALTH, group.group(), lackingCount, group.requireProgressByMs());
+            add(ReasonCode.AWAITS_HEALTH, group.group(), lackingCount, untilMs);
         } else if (canaries.isWaiting()) {
             add(ReasonCode.AWAITS_PROMOTION, group.group(), canaries.desiredCount(), 0);
         }
-    }
-
-    private boolean isHealthy(AllocationId id) {
-        AllocationCursor row = view.cursorAt(id);
-        return row != null && !row.isTerminal() && row.status().health() == Allocation.Health.HEALTHY;
     }
 
     /** Adds the allocations that wait for their clients; returns the names whose last holders have left work undone. */

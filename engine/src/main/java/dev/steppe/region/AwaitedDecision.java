@@ -87,7 +87,7 @@ public final class AwaitedDecision {
     private static String ofOpen(Deployment deployment, StateView view) {
         RolloutMembership rollout = deployment.membership();
         // No approval lets a superseded version go on.
-        boolean isSuperseded = deployment.codedReason().code().equals(ReasonCode.SUPERSEDED);
+        boolean isSuperseded = deployment.knowsOfSuccessor();
         if (deployment.isHeld() || deployment.status() == DeploymentStatus.PAUSED) {
             return "an operator, who paused it, to resume it";
         } else if (rollout != null && rollout.stallByMs() == RolloutMembership.UNAPPROVED_MS && !isSuperseded) {

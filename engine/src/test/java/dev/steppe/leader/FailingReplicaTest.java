@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.ReportItem;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -13,7 +14,9 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.planner.JobInspection;
 import dev.steppe.region.AwaitedDecision;
 import java.util.Comparator;
 import java.util.List;
@@ -94,6 +97,9 @@ final class FailingReplicaTest {
         assertEquals(
                 "Version 1 waits for a canary of group g, which is no longer healthy: mend the cause, or fail the deployment.",
                 AwaitedDecision.of(log.view(), WEB));
+        assertEquals(
+                List.of(JobState.Wait.of(JobState.Reason.HEALTH).withGroup("g", 1)),
+                JobInspection.stateOf(WEB, log.view(), PluginChecks.installed()).waits());
 
         report(1, false);
         server.pass(5_000);

@@ -92,6 +92,19 @@ final class SubmissionStepsTest {
     }
 
     @Test
+    void saysThatAnotherVersionCameFirst() {
+        submit(NEXT);
+        look();
+
+        send(new Answered(take("stage a").get(0).requestId(), "a", VerbOutcome.REFUSED, view("a", 1, null), "why"));
+
+        take(
+                "reply  -1 region a did not register the job: why; another version came first: look at the job, then"
+                        + " submit again",
+                "UNSTAGE a ABORTED");
+    }
+
+    @Test
     void takesBackInItsOwnRegionBeforeItRefuses() {
         submit(NEXT);
         look();

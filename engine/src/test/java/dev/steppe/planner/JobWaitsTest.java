@@ -39,6 +39,7 @@ import dev.steppe.model.placement.JobState.Wait;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -438,6 +439,27 @@ final class JobWaitsTest {
 
         assertEquals(
                 List.of(wait.withUntilMs(untilMs == 0 ? 0 : wallMs(untilMs))),
+                new JobWaits(view, region.version(WEB)).state(List.of(), null).waits());
+    }
+
+    @Test
+    void aSupersededRolloutWaitsForNoApproval() {
+        region.nodes(8);
+        region.answer(region.world.submit(deployed(WEB, 0)));
+        long unapprovedMs = RolloutMembership.UNAPPROVED_MS;
+        String superseded = ReleasedSpelling.DEPLOYMENT.spell(ReasonCode.SUPERSEDED.reason());
+        Deployment deployment = latestDeployment().toBuilder()
+                .membership(new RolloutMembership("r", "a", List.of("a"), 1, OnFailure.DEFAULT, 1, 1, unapprovedMs))
+                .build()
+                .withStatus(
+                        DeploymentStatus.RUNNING,
+                        StatusReason.NONE,
+                        superseded,
+                        region.view().index());
+        StateView view = region.viewWith(tx -> tx.putDeployment(deployment));
+
+        assertEquals(
+                List.of(Wait.of(Reason.OTHER_REGIONS)),
                 new JobWaits(view, region.version(WEB)).state(List.of(), null).waits());
     }
 

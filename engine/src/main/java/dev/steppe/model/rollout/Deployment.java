@@ -232,6 +232,12 @@ public record Deployment(
         return membership != null && status == DeploymentStatus.RUNNING && membership.stallByMs() != 0;
     }
 
+    /** Whether the deployment is open, and has recorded that a newer version has begun in another region. */
+    @Internal
+    public boolean knowsOfSuccessor() {
+        return !status.isTerminal() && codedReason().code().equals(StatusReason.SUPERSEDED.code());
+    }
+
     /** Whether it fails for lack of health: until it is successful, unless it is paused or has promised not to. */
     @Internal
     public boolean needsHealth() {
