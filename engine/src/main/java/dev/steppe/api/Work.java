@@ -89,7 +89,10 @@ public final class Work {
         return fence;
     }
 
-    /** 1 for the first attempt, and one more after each failure. */
+    /**
+     * 1 for the first attempt, and one more after each failure. For a group of a job, only the failures count that its
+     * reschedule policy remembers: those of its interval, or the last six if it is unlimited.
+     */
     public int attempt() {
         return attempt;
     }
