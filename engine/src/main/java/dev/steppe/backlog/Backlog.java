@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain dev.steppe.model.job.Job#holdsTasks holds} them, waits in the queue for all. It never has an allocation:
  * each of its placements makes the oldest task a job of its own.
  *
+ * <p>Tasks with start times wait in a backlog of their own, a <em>timetable</em>, whose job is never placed. Each task
+ * moves to an ordinary backlog when its time has come.
+ *
  * @param number unique in the region; the keys of its {@link TaskChunk}s begin with it
- * @param sinceMs log time of its first task
+ * @param sinceMs log time at which it got its first task, or a timetable its last
  * @param addedCount how many tasks it has ever had
  * @param firstChunk no earlier chunk exists
  * @param lastChunk gets the next task, unless it is full
@@ -53,6 +56,10 @@ public record Backlog(long number, long sinceMs, int addedCount, int waitingCoun
     Backlog with(int addedTaskCount, int removedTaskCount, int newFirstChunk, int newLastChunk) {
         int count = waitingCount + addedTaskCount - removedTaskCount;
         return new Backlog(number, sinceMs, addedCount + addedTaskCount, count, newFirstChunk, newLastChunk);
+    }
+
+    Backlog since(long newSinceMs) {
+        return new Backlog(number, newSinceMs, addedCount, waitingCount, firstChunk, lastChunk);
     }
 
     /** The version, and then the components. Each call of a worker reads and writes the row, so it is no JSON. */

@@ -13,6 +13,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateTx;
 import dev.steppe.state.VerifyView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +50,15 @@ public final class BacklogWriter {
         return new BacklogWriter(entry, job, new Backlog(number, entry.nowMs(), 0, 0, 0, 0));
     }
 
+    public JobKey key() {
+        return job.key();
+    }
+
     public Backlog backlog() {
         return backlog;
     }
 
-    /** A job like those of its tasks, apart from id, name and input. */
+    /** A job like those of its tasks, apart from id, name, input and start time. */
     public Job shape() {
         Shapes cached = state.cached(Shapes.class);
         JobTemplateCache<Job> shapes = (cached == null ? state.cache(new Shapes()) : cached).byBacklog;
@@ -68,24 +73,24 @@ public final class BacklogWriter {
     }
 
     /** Appends tasks that the state does not know. */
-    public void add(List<WaitingTask> tasks, long submitTimeMs) {
+    public void add(List<TaskChunk.Row> tasks) {
         int chunk = backlog.lastChunk();
         TaskChunk last = TaskChunk.at(state, placeOf(chunk));
         List<TaskChunk.Row> rows = new ArrayList<>(last == null ? List.of() : last.rows());
         int sizeBytes = rows.stream().mapToInt(TaskChunk.Row::sizeBytes).sum();
-        for (WaitingTask task : tasks) {
+        for (TaskChunk.Row row : tasks) {
             if (sizeBytes >= TaskChunk.FULL_BYTES) {
                 put(placeOf(chunk++), rows);
                 rows.clear();
                 sizeBytes = 0;
             }
-            TaskChunk.Row row = new TaskChunk.Row(task, submitTimeMs);
             rows.add(row);
             sizeBytes += row.sizeBytes();
-            index.add(task.keyIn(job.key().namespace()), placeOf(chunk));
+            index.add(row.task().keyIn(job.key().namespace()), placeOf(chunk));
         }
         put(placeOf(chunk), rows);
-        put(backlog.with(tasks.size(), 0, backlog.firstChunk(), chunk));
+        Backlog grown = backlog.with(tasks.size(), 0, backlog.firstChunk(), chunk);
+        put(tasks.getFirst().task().hasStartTime() ? grown.since(entry.nowMs()) : grown);
     }
 
     /** Makes jobs of the oldest tasks, up to {@code count}. These have neither an evaluation nor an allocation yet. */
@@ -116,31 +121,64 @@ public final class BacklogWriter {
         return taken;
     }
 
-    /**
-     * The job is about to be stopped or removed. If it is a waiting task, it becomes a job now. If it holds tasks,
-     * these are canceled.
-     */
-    public static void beforeEnd(ApplyTx entry, JobKey key) {
-        StateTx state = entry.state();
-        JobVersion job = state.job(key);
-        BacklogWriter own = of(entry, job);
-        if (own != null) {
-            own.take(Backlog.TASKS_MAX).forEach(entry::putStopped);
-            state.dropKeyValue(Backlog.TABLE.storedKey(key), entry.index());
-        }
-        TaskIndex.Found found =
-                job == null && key.id().startsWith(WaitingTask.PREFIX) ? TaskIndex.find(state, key) : null;
-        if (found != null) {
-            Objects.requireNonNull(of(entry, state.job(found.chunk().job()))).take(found);
-        }
+    /** Makes jobs of all tasks, and ends the backlog. Its own job stays. */
+    public List<JobVersion> dissolve() {
+        List<JobVersion> tasks = take(Backlog.TASKS_MAX);
+        state.dropKeyValue(Backlog.TABLE.storedKey(job.key()), entry.index());
+        return tasks;
     }
 
-    private void take(TaskIndex.Found found) {
+    /** The backlog in which the task waits; null if it is in none. */
+    public static @Nullable BacklogWriter holding(ApplyTx entry, JobKey task) {
+        TaskIndex.Found found = task.id().startsWith(WaitingTask.PREFIX) ? TaskIndex.find(entry.state(), task) : null;
+        return found == null ? null : of(entry, entry.state().job(found.chunk().job()));
+    }
+
+    /** Makes a job of a task that waits here; null if another job has taken its key. */
+    public @Nullable JobVersion take(JobKey task) {
+        TaskIndex.Found found = Objects.requireNonNull(TaskIndex.find(state, task));
         List<TaskChunk.Row> rows = new ArrayList<>(found.chunk().rows());
-        toJob(rows.remove(found.position()), found.place(), shape());
+        JobVersion taken = toJob(rows.remove(found.position()), found.place(), shape());
         put(found.place(), rows);
         put(backlog.with(0, 1, backlog.firstChunk(), backlog.lastChunk()));
-        removeIfEmpty();
+        return taken;
+    }
+
+    /**
+     * What {@link #takeDue} has found.
+     *
+     * @param rows the tasks that it has removed, the earliest first, now without their start times
+     * @param nextMs the earliest start time of the other tasks; 0 if there are none
+     */
+    public record Due(List<TaskChunk.Row> rows, long nextMs) {}
+
+    /** Removes the tasks of a timetable whose start time is at most {@code reachedMs}. Reads all its tasks. */
+    public Due takeDue(long reachedMs) {
+        List<TaskChunk.Row> due = new ArrayList<>();
+        long nextMs = 0;
+        for (int number = backlog.firstChunk(); number <= backlog.lastChunk(); number++) {
+            TaskChunk.Place place = placeOf(number);
+            TaskChunk chunk = TaskChunk.at(state, place);
+            List<TaskChunk.Row> rows = chunk == null ? List.of() : chunk.rows();
+            List<TaskChunk.Row> kept = new ArrayList<>(rows.size());
+            for (TaskChunk.Row row : rows) {
+                long startMs = row.task().startMs();
+                if (startMs <= reachedMs) {
+                    due.add(row);
+                    index.remove(row.task().keyIn(job.key().namespace()), place);
+                } else {
+                    kept.add(row);
+                    nextMs = nextMs == 0 ? startMs : Math.min(nextMs, startMs);
+                }
+            }
+            if (kept.size() < rows.size()) {
+                put(place, kept);
+            }
+        }
+        put(backlog.with(0, due.size(), backlog.firstChunk(), backlog.lastChunk()));
+        due.sort(Comparator.comparingLong(row -> row.task().startMs()));
+        due.replaceAll(row -> new TaskChunk.Row(row.task().withoutStartTime(), row.submitTimeMs()));
+        return new Due(due, nextMs);
     }
 
     /** Removes the job with the last of its tasks; returns whether it has. */
@@ -155,7 +193,7 @@ public final class BacklogWriter {
             }
         }
         state.dropKeyValue(Backlog.TABLE.storedKey(job.key()), entry.index());
-        state.dropKeyValue(gateKeyOf(job.key()), entry.index());
+        state.dropKeyValue(VerifyView.GATE_PREFIX + KeyCodec.ofJob(job.key()), entry.index());
         state.purgeJob(job.key());
         return true;
     }
@@ -175,15 +213,7 @@ public final class BacklogWriter {
         JobVersion task =
                 new JobVersion(spec, 0, 0, entry.specHash(spec), false, false, row.submitTimeMs(), indexes, "");
         state.putJob(task);
-        KeyValue gate = state.hasGates() ? state.keyValue(gateKeyOf(job.key())) : null;
-        if (gate != null) { // A task that is canceled before its start time may be started again.
-            state.putKeyValue(gateKeyOf(spec.key()), gate.value(), entry.index());
-        }
         return task;
-    }
-
-    private static String gateKeyOf(JobKey job) {
-        return VerifyView.GATE_PREFIX + KeyCodec.ofJob(job);
     }
 
     private TaskChunk.Place placeOf(int chunk) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Neighbouring tasks of a {@link Backlog}, oldest first. They share a row, since a row takes more memory than a short
  * task does. A chunk stays small, because each change writes all of it.
  *
- * <p>The bytes are a version, the namespace and the id of the job, and then the name, input and time of each task. A
- * text or an input follows its length in four bytes.
+ * <p>The bytes are a version, the namespace and the id of the job, and then the name, input, start time and time of
+ * submission of each task. A text or an input follows its length in four bytes.
  *
  * @param job that of the backlog
  */
@@ -34,7 +34,7 @@ public record TaskChunk(JobKey job, List<Row> rows) {
             KeyValueTable.Owner.none());
 
     /** What a task takes beside its name and its input, with its entry in the {@link TaskIndex}. */
-    public static final int TASK_BYTES = 2 * Integer.BYTES + Long.BYTES + TaskIndex.ENTRY_BYTES;
+    public static final int TASK_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES + TaskIndex.ENTRY_BYTES;
 
     /** A chunk of this size gets no further task. */
     static final int FULL_BYTES = 2_048;
@@ -76,7 +76,7 @@ public record TaskChunk(JobKey job, List<Row> rows) {
         }
 
         Row next() {
-            return new Row(new WaitingTask(takeText(in), Opaque.of(take(in))), in.getLong());
+            return new Row(new WaitingTask(takeText(in), Opaque.of(take(in)), in.getLong()), in.getLong());
         }
 
         /** The chunk without the tasks that were read. */
@@ -116,7 +116,7 @@ public record TaskChunk(JobKey job, List<Row> rows) {
             parts.add(row.task().name().getBytes(StandardCharsets.UTF_8));
             parts.add(row.task().input().bytes());
         }
-        int lengthBytes = 1 + Long.BYTES * chunk.rows.size();
+        int lengthBytes = 1 + 2 * Long.BYTES * chunk.rows.size();
         for (byte[] part : parts) {
             lengthBytes += Integer.BYTES + part.length;
         }
@@ -125,6 +125,7 @@ public record TaskChunk(JobKey job, List<Row> rows) {
         put(put(out, parts.get(0)), parts.get(1));
         for (int i = 0; i < chunk.rows.size(); i++) {
             put(put(out, parts.get(2 + 2 * i)), parts.get(3 + 2 * i))
+                    .putLong(chunk.rows.get(i).task().startMs())
                     .putLong(chunk.rows.get(i).submitTimeMs());
         }
         return Opaque.of(bytes);

@@ -73,12 +73,20 @@ public final class CommandRules {
 
     private static @Nullable Refusal tasks(Submission item) {
         List<WaitingTask> tasks = item.tasks();
-        if (tasks.size() > WaitingTask.LISTED_MAX) {
-            return Refusal.of(RefusalCode.TOO_MANY_ROWS, tasks.size(), "tasks", WaitingTask.LISTED_MAX);
+        if (tasks.isEmpty()) {
+            return null;
         }
-        boolean isValid = tasks.isEmpty() || (item.fields().size() == 1 && TaskCommands.isPlainTask(item));
+        boolean areTimed = tasks.getFirst().hasStartTime();
+        int countMax = areTimed ? WaitingTask.TIMED_MAX : WaitingTask.LISTED_MAX;
+        if (tasks.size() > countMax) {
+            return Refusal.of(RefusalCode.TOO_MANY_ROWS, tasks.size(), "tasks", countMax);
+        }
+        boolean isValid = item.fields().size() == 1
+                && TaskCommands.isPlainTask(item)
+                && !WaitingTask.of(item.job()).hasStartTime();
         for (int i = 0; isValid && i < tasks.size(); i++) {
-            isValid = tasks.get(i).hasValidName();
+            WaitingTask task = tasks.get(i);
+            isValid = task.hasValidName() && task.startMs() >= 0 && task.hasStartTime() == areTimed;
         }
         return isValid
                 ? null

@@ -1,7 +1,6 @@
 package dev.steppe.fsm;
 
 import dev.steppe.backlog.Backlog;
-import dev.steppe.backlog.BacklogWriter;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.EntryEffect;
@@ -23,6 +22,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.pipeline.Backlogs;
 import dev.steppe.pipeline.BatchRun;
 import dev.steppe.pipeline.Release;
 import dev.steppe.pipeline.RunEnds;
@@ -259,7 +259,7 @@ final class JobCommands {
     }
 
     private static CommandOutcome stop(EntryTx entry, JobKey key, int evalPriority) {
-        BacklogWriter.beforeEnd(entry, key);
+        Backlogs.beforeEnd(entry, key);
         JobVersion current = entry.state().job(key);
         if (current == null && entry.state().staged(key) == null) {
             return missing(entry, key);
@@ -280,7 +280,7 @@ final class JobCommands {
      */
     static CommandOutcome purge(EntryTx entry, Command.PurgeJob command) {
         JobKey key = command.job();
-        BacklogWriter.beforeEnd(entry, key);
+        Backlogs.beforeEnd(entry, key);
         JobVersion current = entry.state().job(key);
         if (current == null && entry.state().staged(key) == null) {
             return missing(entry, key);

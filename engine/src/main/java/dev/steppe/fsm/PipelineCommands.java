@@ -86,6 +86,7 @@ public final class PipelineCommands {
     /** From level 5 on, a command without jobs is the next part of what is unfinished. */
     static CommandOutcome settle(EntryTx entry, Command.SettleDependencies command) {
         if (!command.jobs().isEmpty() || !entry.state().follows(ApplyRule.ENTRIES_ARE_BOUNDED)) {
+            TaskCommands.admitDue(entry, command);
             return GateCommands.settle(entry, command, key -> JobCommands.stop(entry, key));
         }
         Release.advanceAll(entry);

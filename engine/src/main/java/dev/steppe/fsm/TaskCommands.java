@@ -2,6 +2,8 @@ package dev.steppe.fsm;
 
 import dev.steppe.backlog.Backlog;
 import dev.steppe.backlog.BacklogWriter;
+import dev.steppe.backlog.TaskChunk;
+import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.Submission;
 import dev.steppe.command.WaitingTask;
@@ -11,14 +13,15 @@ import dev.steppe.keyvalue.RowCodec;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Meta;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.pipeline.Backlogs;
 import dev.steppe.pipeline.Binding;
-import dev.steppe.pipeline.GateCommands;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.StateReads;
-import dev.steppe.state.StateTx;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,11 +29,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores submitted tasks in backlogs ({@code engine/docs/internals/hand-over.md#backlogs}). A task that comes alone,
- * while no task of its shape waits, is left to {@link JobCommands}: a backlog would only add to its cost.
+ * Stores submitted tasks in backlogs ({@code engine/docs/internals/hand-over.md#backlogs}). A task that comes alone and
+ * without a start time, while no task of its shape waits, is left to {@link JobCommands}: a backlog would only add to
+ * its cost.
  */
 final class TaskCommands {
-    /** By namespace, priority and handler: the id of the backlog or task that was stored last, which owns the row. */
+    /** By {@link #shapeKeyOf}: the id of the backlog or task that was stored last, which owns the row. */
     static final KeyValueTable<JobKey, String> NEWEST = new KeyValueTable<>(
             "backlog-newest/",
             KeyCodec.JOB,
@@ -41,16 +45,17 @@ final class TaskCommands {
     /** A backlog has one place in the queue. So a task passes no job that was submitted more than this before it. */
     private static final long OPEN_MS = 1_000;
 
+    /** A timetable with so many chunks gets no further task, since the start of each task reads them all. */
+    private static final int TIMED_CHUNKS_MAX = 8;
+
     /** The id of each backlog's job begins with this. */
     static final String BACKLOG_PREFIX = "tasks/";
 
     private TaskCommands() {}
 
-    /** Whether the submission is a {@linkplain #isPlainTask plain task} without options or a start time. */
+    /** Whether the submission is a {@linkplain #isPlainTask plain task} without options. */
     static boolean mayWaitInBacklog(Submission item) {
-        return item.fields().isEmpty()
-                && isPlainTask(item)
-                && !item.job().settings().fields().has(SpecSettings.START_MS.field());
+        return item.fields().isEmpty() && isPlainTask(item);
     }
 
     /** Whether the job is a task that has to be new, and has no settings but its handler, input and start time. */
@@ -61,70 +66,103 @@ final class TaskCommands {
                 && job.key().id().startsWith(WaitingTask.PREFIX)
                 && job.name().equals(job.key().id())
                 && job.settings().isEmpty()
-                && job.settings()
-                                .withBytes(SpecSettings.INPUT, Opaque.NONE)
-                                .with(SpecSettings.START_MS, 0L)
-                                .fields()
-                                .size()
-                        == 1;
+                && sharedSettingsOf(job).fields().size() == 1;
     }
 
     /** Stores those of {@link Submission#TASKS} that the state does not know. */
     static CommandOutcome submitAll(EntryTx entry, Submission item) {
         String namespace = item.job().key().namespace();
         Set<String> names = new HashSet<>(); // look-up only
-        List<WaitingTask> unknown = new ArrayList<>(item.tasks().size());
+        List<TaskChunk.Row> unknown = new ArrayList<>(item.tasks().size());
         for (WaitingTask task : item.tasks()) {
             if (names.add(task.name()) && Binding.isUnknown(entry.state(), task.keyIn(namespace))) {
-                unknown.add(task);
+                unknown.add(new TaskChunk.Row(task, item.submitTimeMs()));
             }
         }
-        return unknown.isEmpty()
-                ? registered(entry, 0)
-                : add(entry, item, unknown, newestLike(entry.state(), item.job()));
+        return registered(entry, unknown.isEmpty() ? 0 : add(entry, item.job(), unknown, entry.nowMs()));
     }
 
-    /** Stores a task that the state does not know, if others of its shape wait; else returns null. */
+    /** Stores a task that the state does not know, if it has a start time or others of its shape wait; else null. */
     static @Nullable CommandOutcome submit(EntryTx entry, Submission item) {
         Job job = item.job();
-        JobVersion newest = newestLike(entry.state(), job);
-        if (newest != null && !newest.stopped() && entry.state().isUnplaced(newest.key())) {
-            return add(entry, item, List.of(WaitingTask.of(job)), newest);
+        WaitingTask task = WaitingTask.of(job);
+        JobKey shapeKey = shapeKeyOf(job, task);
+        JobVersion newest = newestOf(entry.state(), shapeKey);
+        if (task.hasStartTime()
+                || (newest != null && !newest.stopped() && entry.state().isUnplaced(newest.key()))) {
+            return registered(
+                    entry, add(entry, job, List.of(new TaskChunk.Row(task, item.submitTimeMs())), entry.nowMs()));
         }
-        putNewest(entry, job);
+        putNewest(entry, shapeKey, job);
         return null;
     }
 
-    private static CommandOutcome add(
-            EntryTx entry, Submission item, List<WaitingTask> tasks, @Nullable JobVersion newest) {
+    /** Moves the due tasks from the command's timetables into backlogs. */
+    static void admitDue(EntryTx entry, Command.SettleDependencies command) {
+        for (JobKey key : command.jobs()) {
+            BacklogWriter timetable = JobGate.of(entry.state(), key).awaitsTime()
+                    ? BacklogWriter.of(entry, entry.state().job(key))
+                    : null;
+            if (timetable == null) {
+                continue;
+            }
+            List<TaskChunk.Row> due = Backlogs.takeDue(entry, timetable, command.reachedMs());
+            if (!due.isEmpty()) {
+                add(entry, timetable.shape(), due, timetable.backlog().sinceMs());
+            }
+        }
+    }
+
+    /**
+     * Returns the id of the one evaluation that it may create, or 0.
+     *
+     * @param shape is like the jobs of the tasks
+     * @param submittedMs the log time by which the tasks were submitted. If due tasks counted from now, each might
+     *     begin a backlog while no worker runs, and the state would outgrow its budget without any submission to
+     *     refuse.
+     */
+    private static long add(EntryTx entry, Job shape, List<TaskChunk.Row> rows, long submittedMs) {
+        WaitingTask first = rows.getFirst().task();
+        JobVersion newest = newestOf(entry.state(), shapeKeyOf(shape, first));
         BacklogWriter open = BacklogWriter.of(entry, newest);
         if (newest == null
                 || open == null
-                || entry.nowMs() - open.backlog().sinceMs() > OPEN_MS
-                || open.backlog().addedCount() + tasks.size() > Backlog.TASKS_MAX
-                || !WaitingTask.of(item.job()).jobLike(open.shape()).equals(item.job())) {
-            return begin(entry, item, tasks);
+                || !hasRoom(open.backlog(), rows, submittedMs)
+                || !first.jobLike(open.shape()).equals(first.jobLike(shape))) {
+            return begin(entry, shape, rows);
         }
         int countBefore = open.backlog().waitingCount();
-        open.add(tasks, item.submitTimeMs());
+        Backlogs.add(entry, open, rows);
         // The queue knows the count from the last evaluation, and should grant and reserve for half of the tasks.
         boolean hasDoubled = Integer.highestOneBit(open.backlog().waitingCount()) > countBefore;
-        return registered(
-                entry, hasDoubled ? entry.createEvaluation(newest, Evaluation.Trigger.JOB_REGISTER, 0, 0) : 0);
+        return hasDoubled && !first.hasStartTime()
+                ? entry.createEvaluation(newest, Evaluation.Trigger.JOB_REGISTER, 0, 0)
+                : 0;
     }
 
-    private static CommandOutcome begin(EntryTx entry, Submission item, List<WaitingTask> tasks) {
-        Job shape = item.job();
+    private static boolean hasRoom(Backlog backlog, List<TaskChunk.Row> rows, long submittedMs) {
+        int count = backlog.addedCount() + rows.size();
+        return rows.getFirst().task().hasStartTime()
+                ? count <= WaitingTask.TIMED_MAX && backlog.lastChunk() < TIMED_CHUNKS_MAX
+                : count <= Backlog.TASKS_MAX && submittedMs - backlog.sinceMs() <= OPEN_MS;
+    }
+
+    private static long begin(EntryTx entry, Job shape, List<TaskChunk.Row> rows) {
         long number = Evaluation.idAt(entry.index(), EntryTx.IDS_MAX - entry.evaluationsLeft());
         JobKey key = new JobKey(shape.key().namespace(), BACKLOG_PREFIX + handlerOf(shape) + "/" + number);
         Job spec = shape.withGroups(List.of(shape.groups().get(0).withCount(Backlog.TASKS_MAX)))
-                .instanceAsSpelled(key, key.id(), shape.settings().withBytes(SpecSettings.INPUT, Opaque.NONE));
-        JobVersion job = JobCommands.nextVersion(entry, spec, -1, entry.specHash(spec), item.submitTimeMs());
+                .instanceAsSpelled(key, key.id(), sharedSettingsOf(shape));
+        JobVersion job = JobCommands.nextVersion(
+                entry, spec, -1, entry.specHash(spec), rows.getFirst().submitTimeMs());
         entry.state().putJob(job);
-        GateCommands.bindStartTime(entry, null, job);
-        BacklogWriter.begin(entry, job, number).add(tasks, item.submitTimeMs());
-        putNewest(entry, spec);
-        return registered(entry, entry.createEvaluation(job, Evaluation.Trigger.JOB_REGISTER, 0, 0));
+        Backlogs.add(entry, BacklogWriter.begin(entry, job, number), rows);
+        putNewest(entry, shapeKeyOf(shape, rows.getFirst().task()), spec);
+        return entry.createEvaluation(job, Evaluation.Trigger.JOB_REGISTER, 0, 0);
+    }
+
+    /** The settings without those that differ between the tasks of a shape. */
+    private static Meta sharedSettingsOf(Job job) {
+        return job.settings().withBytes(SpecSettings.INPUT, Opaque.NONE).with(SpecSettings.START_MS, 0L);
     }
 
     /** After a plan: tasks may have come since its view, although it has completed its evaluation. */
@@ -154,20 +192,22 @@ final class TaskCommands {
         return new CommandOutcome.JobRegistered(entry.index(), 0, evalId, entry.index());
     }
 
-    private static @Nullable JobVersion newestLike(StateReads state, Job job) {
-        KeyValue row = NEWEST.stored(state, shapeKeyOf(job));
+    private static @Nullable JobVersion newestOf(StateReads state, JobKey shapeKey) {
+        KeyValue row = NEWEST.stored(state, shapeKey);
         return row == null
                 ? null
-                : state.job(new JobKey(job.key().namespace(), row.value().text()));
+                : state.job(new JobKey(shapeKey.namespace(), row.value().text()));
     }
 
-    private static void putNewest(EntryTx entry, Job job) {
-        StateTx state = entry.state();
-        state.putKeyValue(NEWEST.storedKey(shapeKeyOf(job)), Opaque.of(job.key().id()), entry.index());
+    private static void putNewest(EntryTx entry, JobKey shapeKey, Job job) {
+        entry.state()
+                .putKeyValue(NEWEST.storedKey(shapeKey), Opaque.of(job.key().id()), entry.index());
     }
 
-    private static JobKey shapeKeyOf(Job job) {
-        return new JobKey(job.key().namespace(), job.priority() + "-" + handlerOf(job));
+    /** The key in {@link #NEWEST}. */
+    private static JobKey shapeKeyOf(Job shape, WaitingTask task) {
+        String kind = task.hasStartTime() ? "timed-" : "";
+        return new JobKey(shape.key().namespace(), kind + shape.priority() + "-" + handlerOf(shape));
     }
 
     private static String handlerOf(Job job) {

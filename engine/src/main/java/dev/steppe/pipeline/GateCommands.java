@@ -28,6 +28,9 @@ public final class GateCommands {
         if (job == null) {
             return entry.refused(RefusalCode.JOB_NOT_FOUND, command.job());
         }
+        if (job.spec().holdsTasks()) {
+            return entry.refused(RefusalCode.JOB_HOLDS_TASKS, job.key());
+        }
         String obstacle = command.isHeld() ? obstacle(entry.state(), job) : "";
         if (!obstacle.isEmpty()) {
             return entry.refused(RefusalCode.JOB_NOT_HOLDABLE, job.key(), obstacle);

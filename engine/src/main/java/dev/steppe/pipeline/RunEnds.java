@@ -1,7 +1,6 @@
 package dev.steppe.pipeline;
 
 import dev.steppe.apply.ApplyTx;
-import dev.steppe.backlog.BacklogWriter;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.config.ApplyRule;
@@ -124,7 +123,7 @@ public final class RunEnds {
             return;
         }
         CycleSearch.of(state).onRemoval(job.key());
-        BacklogWriter.beforeEnd(entry, job.key());
+        Backlogs.beforeEnd(entry, job.key());
         if (!RunOutcomes.isFor(job)) {
             forget(entry, job.key()); // Or an earlier job with this key would pass for this one.
         } else if (RunOutcomes.row(state, job.key(), job) == null) {

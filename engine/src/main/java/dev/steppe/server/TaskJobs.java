@@ -103,7 +103,8 @@ final class TaskJobs {
     /** The submission of one of the {@link TaskLists}. */
     Command submissionOf(String namespace, List<TaskRequest<?>> requests, long nowMs) {
         List<WaitingTask> tasks = new ArrayList<>(requests.size());
-        requests.forEach(request -> tasks.add(new WaitingTask(request.id().toString(), request.input())));
+        requests.forEach(
+                request -> tasks.add(new WaitingTask(request.id().toString(), request.input(), request.startMs())));
         Job shape = new WaitingTask(tasks.get(0).name(), Opaque.NONE).jobLike(jobOf(namespace, requests.get(0)));
         return new Command.Submit(new Submission(shape, 0, nowMs).with(Submission.TASKS, List.copyOf(tasks)));
     }

@@ -12,6 +12,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.ReportItem;
 import dev.steppe.command.Submission;
+import dev.steppe.command.WaitingTask;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
@@ -22,8 +23,10 @@ import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Preservation;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.RolloutStrategy;
 import dev.steppe.model.job.SpecSettings;
+import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.node.DrainSpec;
@@ -170,6 +173,33 @@ final class CommandRulesTest {
         for (String key : List.of("backlog/a/b/", "backlog-tasks/1-0", "backlog-index/0", "next-names/a/b/")) {
             assertEquals(RefusalCode.KEY_INVALID, validate(writes(put(key, 0))).code());
         }
+    }
+
+    @Test
+    void aListOfTasksHasStartTimesForAllOrForNone() {
+        Job plain = Job.batch(
+                "task/a", TaskGroup.of("g", 1, Task.of("run", Resources.cores(1).memoryMib(64))));
+        Job shape = plain.withSettings(plain.settings().with(SpecSettings.HANDLER, "run"));
+        WaitingTask atOnce = new WaitingTask("a", Opaque.NONE);
+        WaitingTask timed = new WaitingTask("b", Opaque.NONE, 5);
+        WaitingTask before1970 = new WaitingTask("c", Opaque.NONE, -1);
+
+        assertNull(validateTasks(shape, Collections.nCopies(129, atOnce)));
+        assertNull(validateTasks(shape, Collections.nCopies(128, timed)));
+        assertEquals(
+                RefusalCode.TOO_MANY_ROWS,
+                validateTasks(shape, Collections.nCopies(129, timed)).code());
+        for (Refusal refusal : List.of(
+                validateTasks(shape, List.of(atOnce, timed)),
+                validateTasks(shape, List.of(timed, atOnce)),
+                validateTasks(shape, List.of(timed, before1970)),
+                validateTasks(timed.jobLike(shape), List.of(atOnce)))) {
+            assertEquals(RefusalCode.COMMAND_UNREADABLE, refusal.code());
+        }
+    }
+
+    private Refusal validateTasks(Job shape, List<WaitingTask> tasks) {
+        return validate(new Command.Submit(new Submission(shape, 0, 0).with(Submission.TASKS, tasks)));
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.steppe.api.TaskStatus.State;
 import dev.steppe.api.TaskType;
 import dev.steppe.api.WorkReport;
 import dev.steppe.api.Worker;
+import dev.steppe.backlog.Backlog;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -180,18 +181,103 @@ final class BacklogTest {
         assertTrue(bytes <= 140, () -> bytes + " bytes");
     }
 
+    private TaskRequest<String> inSeconds(int seconds) {
+        return ECHO.request("in " + seconds).at(manual.now().plusSeconds(seconds));
+    }
+
+    private long startMsOf(JobKey job) {
+        return JobGate.of(state(), job).startMs();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 500})
+    void aTaskWithItsOwnStartTimeTakesLittleMoreThanItsInput(int listSize) {
+        submit(ECHO, List.of("a", "b"));
+        long before = state().sizeBytes();
+        int count = 10_000;
+
+        for (int first = 0; first < count; first += listSize) {
+            now(tasks().submitAll(IntStream.range(first, first + listSize)
+                    .mapToObj(n ->
+                            ECHO.request("%032d".formatted(n)).at(manual.now().plusSeconds(60 + n * 7919 % count)))
+                    .toList()));
+        }
+
+        long bytes = (state().sizeBytes() - before) / count;
+        assertTrue(bytes <= 200, () -> bytes + " bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachTaskOfATimetableStartsAtItsOwnTime(boolean isOneList) {
+        startWorker(4);
+        List<TaskRequest<String>> requests = List.of(inSeconds(20), inSeconds(30), inSeconds(10));
+        if (isOneList) {
+            now(tasks().submitAll(requests));
+        } else {
+            requests.forEach(request -> now(tasks().submit(request)));
+        }
+        assertEquals(1, manual.engine.view().jobs().size());
+
+        for (int round = 0; round < requests.size(); round++) {
+            manual.pass(9_999);
+            assertTrue(started.isEmpty());
+            manual.pass(1);
+            assertEquals(1, started.size());
+            endAll();
+        }
+
+        assertEquals(List.of("in 10", "in 20", "in 30"), ran);
+        assertNoRowIsLeft();
+    }
+
     @Test
-    void tasksWithOneStartTimeShareABacklogThatOpensThen() {
-        startWorker(2);
+    void aTaskJoinsTheQueueAtItsStartTime() {
+        now(tasks().submitAll(List.of(inSeconds(20), inSeconds(10))));
+        submit(ECHO, List.of("before", "them"));
+        manual.pass(20_000);
+        submit(ECHO, List.of("after", "both"));
+
+        startWorker(1);
+        endAll();
+
+        assertEquals(List.of("before", "them", "in 10", "in 20", "after", "both"), ran);
+    }
+
+    @Test
+    void tasksThatComeDueOneByOneShareABacklogWhileNoWorkerRuns() {
+        now(tasks().submitAll(List.of(inSeconds(10), inSeconds(20), inSeconds(30))));
+
+        for (int round = 0; round < 3; round++) {
+            manual.pass(10_000);
+        }
+
+        assertEquals(1, manual.engine.view().jobs().size());
+        assertEquals(3, Backlog.waitingCountOf(state(), backlog()));
+    }
+
+    @Test
+    void aDueTaskPassesNoJobThatWasSubmittedBeforeIt() {
+        submit(ECHO, List.of("a", "b"));
+        now(tasks().submit(inSeconds(3_600)));
+        manual.pass(5_000);
+        now(manual.engine.submit(batch("job", 1, 1))).orElseThrow();
+        now(tasks().submit(inSeconds(10)));
+        manual.pass(10_000);
+
+        startWorker(1);
+        endAll();
+
+        assertEquals(List.of("a", "b", "job.g[0]", "in 10"), ran);
+    }
+
+    @Test
+    void tasksWithOneStartTimeKeepTheirOrderAcrossTimetables() {
+        startWorker(1);
         Instant start = manual.now().plusSeconds(60);
-        List<TaskId<String>> ids = now(tasks().submitAll(words(0, 100).stream()
+        now(tasks().submitAll(words(0, 4_200).stream()
                 .map(word -> ECHO.request(word).at(start))
                 .toList()));
-        assertEquals(1, manual.engine.view().jobs().size());
-        assertTrue(now(tasks().cancel(ids.get(99))));
-        assertTrue(JobGate.of(state(), TaskJobs.keyOf("default", ids.get(99))).isClosed());
-        submit(ECHO, List.of("now", "too"));
-        endAll();
         manual.pass(59_000);
         assertTrue(started.isEmpty());
 
@@ -199,8 +285,72 @@ final class BacklogTest {
         assertEquals(1, endOne());
         endAll();
 
-        assertEquals(words(0, 99), ran.subList(2, ran.size()));
+        assertEquals(words(0, 4_200), ran);
         assertNoRowIsLeft();
+    }
+
+    @Test
+    void aTaskOfATimetableIsKnownAwaitedAndNotSubmittedTwice() {
+        startWorker(1);
+        TaskRequest<String> timed = inSeconds(10);
+        TaskId<String> id = now(tasks().submit(timed));
+        CompletableFuture<String> result = tasks().await(id);
+        TaskId<String> join = now(tasks().submit(JOIN.request(null).after(List.of(id))));
+        now(tasks().submit(timed));
+        now(tasks().submitAll(List.of(timed, inSeconds(10))));
+        assertEquals(State.WAITING, now(tasks().status(id)).orElseThrow().state());
+
+        manual.pass(10_000);
+        endAll();
+
+        assertEquals("in 10", now(result));
+        assertEquals("in 10", now(tasks().await(join)));
+        assertEquals(3, ran.size());
+    }
+
+    @Test
+    void aCanceledTaskKeepsItsStartTimeAndItsTimetableWaitsForTheNext() {
+        long nowMs = manual.now().toEpochMilli();
+        List<TaskId<String>> ids = now(tasks().submitAll(List.of(inSeconds(10), inSeconds(20), inSeconds(30))));
+        JobKey timetable = backlog();
+
+        assertTrue(now(tasks().cancel(ids.get(0))));
+        assertEquals(nowMs + 20_000, startMsOf(timetable));
+        now(manual.engine.stop(timetable)).orElseThrow();
+
+        assertEquals(
+                List.of(10_000L, 20_000L, 30_000L),
+                ids.stream()
+                        .map(id -> startMsOf(TaskJobs.keyOf("default", id)) - nowMs)
+                        .toList());
+        assertEquals(
+                State.CANCELED, now(tasks().status(ids.get(2))).orElseThrow().state());
+        assertNoRowIsLeft();
+    }
+
+    @Test
+    void aTimetableOutlastsARestartBeyondItsFirstStartTime() {
+        manual.close();
+        manual = new ManualEngine(EngineConfig.builder().directory(directory));
+        now(tasks().submitAll(List.of(inSeconds(3_600), inSeconds(20), inSeconds(10))));
+        manual.close();
+        manual = new ManualEngine(EngineConfig.builder().directory(directory));
+
+        manual.pass(60_000);
+        startWorker(1);
+        endAll();
+
+        assertEquals(List.of("in 10", "in 20"), ran);
+        assertEquals(1, Backlog.waitingCountOf(state(), backlog()));
+    }
+
+    @Test
+    void aBacklogCannotBeHeld() {
+        submit(ECHO, List.of("a", "b"));
+
+        EngineAnswer answer = now(manual.engine.hold(backlog()));
+
+        assertEquals(RefusalCode.JOB_HOLDS_TASKS, ((EngineAnswer.Refused) answer).code());
     }
 
     @Test

@@ -1,25 +1,42 @@
 package dev.steppe.leader.job;
 
+import dev.steppe.backlog.Backlog;
 import dev.steppe.command.Command;
+import dev.steppe.command.WaitingTask;
 import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.StateView;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Opens the gates of jobs whose start time has come. It follows the wall clock, which unlike log time goes on while no
- * server runs. Owned by the leader agent.
+ * Names the jobs and timetables whose start time has come. It follows the wall clock, which unlike log time goes on
+ * while no server runs. Owned by the leader agent.
  */
 public final class StartTimeWatcher {
-    private static final int JOBS_MAX = 256;
+    /** Each job may be a timetable, so an entry moves at most as many tasks as one backlog takes. */
+    private static final int JOBS_MAX = Backlog.TASKS_MAX / WaitingTask.TIMED_MAX;
     /** A proposal that no view shows after this long is repeated. */
     private static final long REPEAT_MS = 2_000;
 
     private final EpochClock wallClock;
-    private final DeadlineQueue<JobKey> starts = new DeadlineQueue<>();
+    private final DeadlineQueue<TimedJob> starts = new DeadlineQueue<>();
+    private final Map<JobKey, TimedJob> known = new HashMap<>(); // look-up only
+
+    /** The oldest comes first, so that tasks with one start time keep their order across timetables. */
+    private record TimedJob(long createIndex, JobKey key) implements Comparable<TimedJob> {
+        @Override
+        public int compareTo(TimedJob other) {
+            return createIndex == other.createIndex
+                    ? key.compareTo(other.key)
+                    : Long.compare(createIndex, other.createIndex);
+        }
+    }
 
     /** Reads the time from {@code wallClock}. */
     public StartTimeWatcher(EpochClock wallClock) {
@@ -34,6 +51,7 @@ public final class StartTimeWatcher {
 
     public void stop() {
         starts.clear();
+        known.clear();
     }
 
     /** Follows the view that comes directly after the last one. */
@@ -49,9 +67,18 @@ public final class StartTimeWatcher {
         }
     }
 
-    private void read(JobKey job, StateView view) {
-        JobGate gate = JobGate.of(view, job);
-        starts.set(job, gate.awaitsTime() ? gate.startMs() : DeadlineQueue.NEVER);
+    private void read(JobKey key, StateView view) {
+        TimedJob before = known.remove(key);
+        if (before != null) {
+            starts.remove(before);
+        }
+        JobGate gate = JobGate.of(view, key);
+        JobVersion job = gate.awaitsTime() ? view.job(key) : null;
+        if (job != null) {
+            TimedJob timed = new TimedJob(job.indexes().createIndex(), key);
+            known.put(key, timed);
+            starts.set(timed, gate.startMs());
+        }
     }
 
     /** Proposes one entry for the jobs that are due; the next duty cycle takes further ones. */
@@ -60,10 +87,12 @@ public final class StartTimeWatcher {
             return;
         }
         long nowMs = wallClock.time();
-        List<JobKey> due = starts.takeDue(nowMs, JOBS_MAX);
+        List<TimedJob> due = starts.takeDue(nowMs, JOBS_MAX);
         if (!due.isEmpty()) {
             due.forEach(job -> starts.set(job, nowMs + REPEAT_MS));
-            proposals.accept(new Command.SettleDependencies(due).reaching(nowMs));
+            proposals.accept(new Command.SettleDependencies(
+                            due.stream().map(TimedJob::key).toList())
+                    .reaching(nowMs));
         }
     }
 

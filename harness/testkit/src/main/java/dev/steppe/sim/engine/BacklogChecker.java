@@ -14,6 +14,7 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -35,8 +36,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>W14: An accepted task is stored once. It gets its own input, and the results that it has awaited.
  *   <li>W15: Every task ends. It succeeds at most once, fails only after all its retries, and is canceled only for a
  *       reason. It is not placed after its end.
- *   <li>W16: The tasks of one backlog are first placed in the order in which they were stored.
+ *   <li>W16: The tasks of one backlog are first placed in the order in which they were stored. Tasks that leave a
+ *       timetable together are stored in the order of their start times.
  *   <li>W17: A backlog counts its tasks correctly, and has no allocation. None of its rows is left at rest.
+ *   <li>W21: No task is placed before a leader's clock has reached its start time. A timetable waits for the earliest
+ *       start time of its tasks, and gives up those that are due and no others.
  * </ul>
  *
  * <p>Once the region has forgotten the outcome of a task, a submission of its name is another task.
@@ -56,16 +60,32 @@ final class BacklogChecker {
     /** The keys of the jobs and tasks that the current entry submits, in its order. */
     private final List<JobKey> submitted = new ArrayList<>();
 
+    /** The latest time of a leader's clock that an entry has named. */
+    private long reachedMs;
+
     private static final class StoredTask {
+        private static final Comparator<StoredTask> ORDER = Comparator.<StoredTask>comparingLong(
+                        task -> task.queuedIndex)
+                .thenComparingInt(task -> task.timetablePosition)
+                .thenComparingLong(task -> task.startMs)
+                .thenComparingLong(task -> task.index)
+                .thenComparingInt(task -> task.position);
+
         private final JobKey key;
         private final PipelineAction.SubmitTasks submission;
         private final long index;
         /** Among the tasks of the entry that has stored it. */
         private final int position;
 
+        private final long startMs;
         private final Set<AllocationId> failed = new HashSet<>(); // look-up only
         private final Set<AllocationId> succeeded = new HashSet<>(); // look-up only
         private @Nullable JobKey backlog;
+        /** The entry that has put it into its present backlog. */
+        private long queuedIndex;
+        /** Among the timetables of that entry; -1 = it came from none. */
+        private int timetablePosition = -1;
+
         private boolean isPlaced;
         private boolean isCanceled;
         private boolean hasEnded;
@@ -75,10 +95,11 @@ final class BacklogChecker {
             this.submission = submission;
             this.index = index;
             this.position = position;
-        }
-
-        boolean isBefore(StoredTask other) {
-            return index < other.index || (index == other.index && position < other.position);
+            startMs = submission
+                    .shape()
+                    .taskOf(key.id().substring(WaitingTask.PREFIX.length()))
+                    .startMs();
+            queuedIndex = index;
         }
     }
 
@@ -170,9 +191,17 @@ final class BacklogChecker {
             stops.jobs().forEach(this::cancel);
         } else if (entry.command() instanceof Command.PurgeJob purge) {
             cancel(purge.job());
+        } else if (entry.command() instanceof Command.SettleDependencies settlement) {
+            reachedMs = Math.max(reachedMs, settlement.reachedMs());
         }
         if (view.journal().keys().stream().anyMatch(key -> TaskChunk.TABLE.keyOf(key) != null)) {
-            followChunks(view);
+            followChunks(entry);
+        }
+        if (entry.command() instanceof Command.SettleDependencies settlement) {
+            waiting.forEach((key, backlog) -> {
+                boolean isLeft = settlement.jobs().contains(backlog) && taskAt(key).startMs <= settlement.reachedMs();
+                findings.check(!isLeft, "W21", "is due, and stays in its timetable", key);
+            });
         }
         for (JobKey key : view.journal().jobs()) {
             if (submissions.containsKey(key)
@@ -210,10 +239,16 @@ final class BacklogChecker {
                         key, Objects.requireNonNull(submissions.get(key)), view.index(), submitted.indexOf(key)));
     }
 
-    private void followChunks(StateView view) {
+    private StoredTask taskAt(JobKey key) {
+        return Objects.requireNonNull(tasks.get(key));
+    }
+
+    private void followChunks(AppliedEntry entry) {
+        StateView view = entry.after();
         SortedMap<JobKey, JobKey> before = waiting;
         waiting = waitingIn(view);
         SortedMap<JobKey, Integer> counts = new TreeMap<>();
+        SortedMap<JobKey, Long> earliestMs = new TreeMap<>();
         Backlog.TABLE.keys(view).forEach(backlog -> counts.put(backlog, 0));
         waiting.forEach((key, backlog) -> {
             counts.merge(backlog, 1, Integer::sum);
@@ -221,13 +256,31 @@ final class BacklogChecker {
             if (!before.containsKey(key)) {
                 findings.check(!tasks.containsKey(key), "W14", "is stored again", key);
                 store(key, view).backlog = backlog;
+            } else if (!backlog.equals(before.get(key))) {
+                followMove(taskAt(key), backlog, entry);
             }
+            StoredTask task = taskAt(key);
+            earliestMs.merge(backlog, task.timetablePosition < 0 ? task.startMs : 0, Math::min);
         });
+        earliestMs.forEach((backlog, startMs) -> findings.check(
+                JobGate.of(view, backlog).startMs() == startMs, "W21", "does not wait until " + startMs, backlog));
         counts.forEach((backlog, count) -> findings.check(
                 count == Backlog.waitingCountOf(view, backlog),
                 "W17",
                 "does not count its " + count + " tasks",
                 backlog));
+    }
+
+    private void followMove(StoredTask task, JobKey backlog, AppliedEntry entry) {
+        task.timetablePosition = entry.command() instanceof Command.SettleDependencies settlement
+                        && task.startMs != 0
+                        && task.startMs <= settlement.reachedMs()
+                ? settlement.jobs().indexOf(task.backlog)
+                : -1;
+        findings.check(task.timetablePosition >= 0, "W21", "changes its backlog, and is not due", task.key);
+        marks.metIf(task.timetablePosition >= 0, PipelineMark.TASK_LEFT_TIMETABLE);
+        task.backlog = backlog;
+        task.queuedIndex = entry.after().index();
     }
 
     private void check(AppliedEntry entry, Allocation row) {
@@ -239,6 +292,7 @@ final class BacklogChecker {
         }
         if (entry.before().allocation(row.id()) == null) {
             findings.check(!task.hasEnded && !task.isCanceled, "W15", "is placed after its end", row);
+            findings.check(task.startMs <= reachedMs, "W21", "is placed before its start time", row);
             findings.check(task.succeeded.isEmpty(), "W15", "is placed after its success", row);
             int retryCount = task.submission.shape().retryCount();
             findings.check(task.failed.size() <= retryCount, "W15", "is placed after its last retry", row);
@@ -259,7 +313,11 @@ final class BacklogChecker {
     private void checkOrder(StoredTask placed) {
         for (StoredTask other : tasks.values()) {
             if (!other.isPlaced && !other.isCanceled && Objects.equals(other.backlog, placed.backlog)) {
-                findings.check(!other.isBefore(placed), "W16", placed.key + " is placed before", other.key);
+                findings.check(
+                        StoredTask.ORDER.compare(other, placed) >= 0,
+                        "W16",
+                        placed.key + " is placed before",
+                        other.key);
             }
         }
     }

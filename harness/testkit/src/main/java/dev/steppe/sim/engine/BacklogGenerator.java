@@ -65,7 +65,7 @@ final class BacklogGenerator {
                     random.of(MEMORIES_MB),
                     licenceCount,
                     random.below(3),
-                    random.hits(150) ? random.between(1_000, 25_000) : 0));
+                    random.hits(250) ? random.between(1_000, 25_000) : 0));
         }
     }
 

@@ -16,9 +16,9 @@ import dev.steppe.workload.Workload;
 import java.util.List;
 
 /**
- * The shape of simulated tasks with a handler. Their inputs and results follow from their names.
+ * The shape of simulated tasks with a handler. Their inputs, start times and results follow from their names.
  *
- * @param startAfterMs their start time, counted from the origin of the wall clock; 0 = none
+ * @param startAfterMs their earliest start time, counted from the origin of the wall clock; 0 = none
  */
 record HandlerShape(String namespace, int priority, int memoryMb, int licenceCount, int retryCount, long startAfterMs) {
     static final HandlerShape DEFAULT = new HandlerShape(Namespace.DEFAULT, 50, 100, 0, 0, 0);
@@ -30,6 +30,15 @@ record HandlerShape(String namespace, int priority, int memoryMb, int licenceCou
     private static final long RETRY_DELAY_MS = 1_000;
     /** A few inputs fill a chunk of a backlog. */
     private static final int PADDING_MAX_BYTES = 600;
+
+    /** Some tasks share a start time, and their order is not that of their names. */
+    private static final List<Long> START_DELAYS_MS = List.of(1_500L, 0L, 1L, 4_000L, 300L);
+
+    WaitingTask taskOf(String name) {
+        long delayMs = START_DELAYS_MS.get(Math.floorMod(name.hashCode(), START_DELAYS_MS.size()));
+        long startMs = startAfterMs == 0 ? 0 : EngineWorld.WALL_CLOCK_ORIGIN_MS + startAfterMs + delayMs;
+        return new WaitingTask(name, inputOf(name), startMs);
+    }
 
     static Opaque inputOf(String name) {
         return Opaque.of(name + ".".repeat(Math.floorMod(name.hashCode() * 97, PADDING_MAX_BYTES)));
@@ -61,8 +70,6 @@ record HandlerShape(String namespace, int priority, int memoryMb, int licenceCou
                 .withKey(new JobKey(namespace, HANDLER))
                 .withPriority(priority)
                 .withConstraints(List.of(new Constraint("${attr." + ATTRIBUTE + "}", "=", TaskShape.ATTRIBUTE_VALUE)));
-        long startMs = startAfterMs == 0 ? 0 : EngineWorld.WALL_CLOCK_ORIGIN_MS + startAfterMs;
-        return task.jobLike(job.withSettings(
-                job.settings().with(SpecSettings.HANDLER, HANDLER).with(SpecSettings.START_MS, startMs)));
+        return task.jobLike(job.withSettings(job.settings().with(SpecSettings.HANDLER, HANDLER)));
     }
 }

@@ -122,9 +122,8 @@ final class PipelineOperator {
     }
 
     private static Ask requestOf(PipelineAction.SubmitTasks tasks, long requestId) {
-        List<WaitingTask> rows = tasks.names().stream()
-                .map(name -> new WaitingTask(name, HandlerShape.inputOf(name)))
-                .toList();
+        List<WaitingTask> rows =
+                tasks.names().stream().map(tasks.shape()::taskOf).toList();
         if (rows.size() > 1) {
             Job shape = tasks.shape().jobOf(new WaitingTask(rows.get(0).name(), Opaque.NONE));
             return new GatewayMessage.Propose(

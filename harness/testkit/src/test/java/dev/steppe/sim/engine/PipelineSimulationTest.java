@@ -59,7 +59,8 @@ final class PipelineSimulationTest {
         "WM9, W13",
         "WM10, W16",
         "WM11, W20",
-        "WM12, W6"
+        "WM12, W6",
+        "WM13, W21"
     })
     @Tag("extended")
     void findsKnownMistakes(String mutant, String rule) throws Exception {
