@@ -204,8 +204,9 @@ final class RolloutRules {
                 waiting.add(other.region());
             }
         }
-        if (!waiting.isEmpty()) {
-            return new RolloutStep.Release(waiting);
+        List<String> targets = status.steerable(waiting);
+        if (!targets.isEmpty()) {
+            return new RolloutStep.Release(targets);
         }
         return !status.hasLostHealth() && !status.isPausedWhileWaiting() ? new RolloutStep.Finish() : AWAIT;
     }
@@ -218,7 +219,7 @@ final class RolloutRules {
         }
         // A region that was failed by another one fails no further regions.
         if (self.is(DeploymentStatus.FAILED) && !memory.hasFailedOthers() && self.reason() != StatusReason.PEER) {
-            List<String> failing = reached(status);
+            List<String> failing = status.steerable(reached(status));
             if (!failing.isEmpty()) {
                 return new RolloutStep.FailOthers(failing);
             }
@@ -253,8 +254,9 @@ final class RolloutRules {
     }
 
     private static RolloutStep handOff(RolloutStatus status, RolloutMemory memory) {
-        List<String> targets =
-                isFrozen(status) || status.hasLostHealth() ? List.of() : status.startable(memory.started());
+        List<String> targets = isFrozen(status) || status.hasLostHealth()
+                ? List.of()
+                : status.steerable(status.startable(memory.started()));
         return targets.isEmpty() ? AWAIT : new RolloutStep.Start(targets);
     }
 

@@ -64,8 +64,8 @@ final class RolloutStatus {
 
     /**
      * The deployment of a region in which the rollout has succeeded without {@code region}, which is thus catching up;
-     * null if there is none. That deployment stands for the regions that do not answer: the rollout is over, and a
-     * region that was lost since must not keep a version, such as a revert, from a returned region.
+     * null if there is none. That deployment stands for the regions that do not answer: a region that was lost since
+     * must not keep a version, such as a revert, from a returned region.
      */
     private static @Nullable Deployment successWithout(String region, List<RegionStatus> statuses) {
         for (RegionStatus status : statuses) {
@@ -125,13 +125,23 @@ final class RolloutStatus {
      * stop does not change the check index, so the catch-up was staged all the same.
      */
     boolean isCatchUpOfStoppedJob() {
-        return ownView != null
-                && ownView.stopped()
-                && self().is(DeploymentStatus.PENDING)
-                && regions.stream()
-                        .map(RegionStatus::deployment)
-                        .map(deployment -> deployment == null ? null : deployment.membership())
-                        .anyMatch(other -> other != null && !other.regions().contains(rollout.region()));
+        return ownView != null && ownView.stopped() && self().is(DeploymentStatus.PENDING) && isCatchUp();
+    }
+
+    private boolean isCatchUp() {
+        return regions.stream()
+                .map(RegionStatus::deployment)
+                .map(deployment -> deployment == null ? null : deployment.membership())
+                .anyMatch(other -> other != null && !other.regions().contains(rollout.region()));
+    }
+
+    /**
+     * The {@code targets} that the region which read the status may start, release or fail. A region that catches up
+     * acts only on itself. It takes silent regions for successful, which is wrong if an operator has unblocked a region
+     * early, and the others do not count it as a member.
+     */
+    List<String> steerable(List<String> targets) {
+        return isCatchUp() ? targets.stream().filter(rollout.region()::equals).toList() : targets;
     }
 
     /** Whether a version awaits its turn in the region that read the status. */

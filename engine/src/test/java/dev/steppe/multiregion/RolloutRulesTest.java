@@ -178,6 +178,26 @@ final class RolloutRulesTest {
         assertInstanceOf(RolloutStep.Done.class, step("B [-] P", 1, OnFailure.DEFAULT));
     }
 
+    /** An operator has unblocked r0 early, and r1 is silent, so that r0 stands for it. */
+    @Test
+    void aRegionThatCatchesUpActsOnlyOnItself() {
+        assertEquals(starts("r3"), stepOfCatchUp("S S B [P]", 1));
+        assertEquals(rest(), stepOfCatchUp("S S P [P]", 1));
+        assertEquals(starts("r3"), stepOfCatchUp("S S P [P]", 2));
+        assertInstanceOf(RolloutStep.Finish.class, stepOfCatchUp("S S B [U]", 1));
+        assertInstanceOf(RolloutStep.Done.class, stepOfCatchUp("S S B [X]", 1));
+    }
+
+    /** The step of the last region, which the rollout of the others has deferred. */
+    private static RolloutStep stepOfCatchUp(String regions, int maxParallel) {
+        RolloutStatus own = status(regions, maxParallel, OnFailure.FAIL_ALL);
+        String others = "[" + regions.substring(0, regions.lastIndexOf(' '));
+        List<RegionStatus> statuses =
+                new ArrayList<>(status(others, maxParallel, OnFailure.FAIL_ALL).regions());
+        statuses.add(own.self());
+        return RolloutRules.next(new RolloutStatus(own.rollout(), statuses), new RolloutMemory(false));
+    }
+
     private static RolloutStep step(String regions, int maxParallel, OnFailure policy) {
         return RolloutRules.next(status(regions, maxParallel, policy), new RolloutMemory(false));
     }
