@@ -1,5 +1,6 @@
 package dev.steppe.pipeline;
 
+import dev.steppe.backlog.Backlog;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -220,9 +221,12 @@ public final class ProgressReader {
                 }
             }
         }
+        int wantedCount = job.spec().holdsTasks()
+                ? Backlog.waitingCountOf(state, job.key())
+                : job.spec().totalCount();
         int waitingCount = job.spec().type().isOnEveryNode()
                 ? queuedCount()
-                : Math.max(0, job.spec().totalCount() - runningCount - succeededCount - failed.size() - drained.size());
+                : Math.max(0, wantedCount - runningCount - succeededCount - failed.size() - drained.size());
         JobGate gate = JobGate.of(state, job.key());
         Outcome outcome = gate.failed().isEmpty()
                 ? outcome(gate, succeededCount > 0, waitingCount > 0, !failed.isEmpty(), !drained.isEmpty())

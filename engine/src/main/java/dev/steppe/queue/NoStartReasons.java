@@ -58,7 +58,7 @@ final class NoStartReasons {
         }
         return gate.awaitsJobs()
                 ? ExpectedStart.unknown(ReasonCode.AWAITS_JOB.reason())
-                : dependsOn(gate.awaitsTime() ? "its start time" : "another attempt to place it");
+                : dependsOn("another attempt to place it");
     }
 
     /** Null if the forecast can play the job. */

@@ -170,6 +170,7 @@ public final class QueueReport {
                 .orElse(null);
     }
 
+    /** A job that awaits its start time is not in the queue yet, like one that awaits the delay of a retry. */
     private List<QueueEntry> entries() {
         List<QueueEntry> entries = new ArrayList<>();
         view.forEachOpenEvaluation(row -> {
@@ -179,6 +180,8 @@ public final class QueueReport {
                 entries.add(new QueueEntry(job.spec(), row, false, order, view));
             }
         });
+        entries.removeIf(
+                entry -> entry.isGated() && JobGate.of(view, entry.key()).awaitsTime());
         return entries;
     }
 

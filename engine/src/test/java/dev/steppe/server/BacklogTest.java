@@ -345,6 +345,27 @@ final class BacklogTest {
     }
 
     @Test
+    void theQueueListsATaskFromItsStartTimeOn() {
+        now(tasks().submitAll(List.of(inSeconds(10), inSeconds(10), inSeconds(20))));
+        assertEquals(List.of(), manual.engine.queue().jobs());
+
+        manual.pass(10_000);
+
+        assertEquals(
+                List.of(2),
+                manual.engine.queue().jobs().stream()
+                        .map(job -> job.allocationCount())
+                        .toList());
+    }
+
+    @Test
+    void theProgressOfABacklogCountsItsTasks() {
+        submit(ECHO, List.of("a", "b", "c"));
+
+        assertEquals(3, manual.engine.view().progress(backlog()).orElseThrow().waitingCount());
+    }
+
+    @Test
     void aBacklogCannotBeHeld() {
         submit(ECHO, List.of("a", "b"));
 
