@@ -211,7 +211,7 @@ final class BacklogTest {
     @ValueSource(booleans = {false, true})
     void eachTaskOfATimetableStartsAtItsOwnTime(boolean isOneList) {
         startWorker(4);
-        List<TaskRequest<String>> requests = List.of(inSeconds(20), inSeconds(30), inSeconds(10));
+        List<TaskRequest<String>> requests = List.of(inSeconds(20), inSeconds(10), inSeconds(30));
         if (isOneList) {
             now(tasks().submitAll(requests));
         } else {
