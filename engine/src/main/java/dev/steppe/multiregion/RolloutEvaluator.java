@@ -143,7 +143,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
     public void looked(Looked looked, long nowMs) {
         passListener.accept(this);
         unansweredCount--;
-        RolloutStatus status = RolloutStatus.of(own, rollout, looked);
+        RolloutStatus status = memory.complete(RolloutStatus.of(own, rollout, looked));
         version = Math.min(version, status.version());
         memory.observe(status);
         if (isNewest(status, looked)) {

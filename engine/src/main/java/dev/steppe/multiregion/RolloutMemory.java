@@ -1,14 +1,17 @@
 package dev.steppe.multiregion;
 
+import dev.steppe.model.rollout.Deployment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** What a region remembers of a rollout between two looks. Lost with the leadership. Owned by its evaluator. */
 final class RolloutMemory {
     private final boolean inheritsSubmission;
     private final List<String> started = new ArrayList<>();
     private final TreeSet<String> dropped = new TreeSet<>();
+    private @Nullable Deployment successWithoutSelf;
     private boolean hasFailedOthers;
     private boolean hasBegun;
     private boolean isSuperseded;
@@ -28,6 +31,16 @@ final class RolloutMemory {
     /** Regions known to be past pending from earlier reads and answers. */
     List<String> started() {
         return started;
+    }
+
+    /**
+     * The status by which this region decides. Once it has seen the rollout succeed without it, it takes the regions
+     * that do not answer for successful. A region that was lost since, even the one that it has seen, must not keep a
+     * version such as a revert from it.
+     */
+    RolloutStatus complete(RolloutStatus read) {
+        successWithoutSelf = successWithoutSelf == null ? read.successWithoutSelf() : successWithoutSelf;
+        return successWithoutSelf == null ? read : read.withSilentRegionsAs(successWithoutSelf);
     }
 
     /** Adds what a look shows. */

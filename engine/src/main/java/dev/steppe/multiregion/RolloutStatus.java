@@ -53,31 +53,34 @@ final class RolloutStatus {
         if (statuses.stream().noneMatch(RegionStatus::hasRun)) {
             statuses.replaceAll(status -> withoutGuess(status, views.get(status.region())));
         }
-        Deployment succeeded = successWithout(rollout.region(), statuses);
-        if (succeeded != null) {
-            statuses.replaceAll(status -> status.isRead() || status.region().equals(rollout.region())
-                    ? status
-                    : new RegionStatus(status.region(), true, succeeded, false));
-        }
         return new RolloutStatus(rollout, statuses, views.get(rollout.region()));
     }
 
     /**
-     * The deployment of a region in which the rollout has succeeded without {@code region}, which is thus catching up;
-     * null if there is none. That deployment stands for the regions that do not answer: a region that was lost since
-     * must not keep a version, such as a revert, from a returned region.
+     * The deployment of a region in which the rollout has succeeded without the region that read the status, which is
+     * thus catching up; null if there is none.
      */
-    private static @Nullable Deployment successWithout(String region, List<RegionStatus> statuses) {
-        for (RegionStatus status : statuses) {
+    @Nullable
+    Deployment successWithoutSelf() {
+        for (RegionStatus status : regions) {
             Deployment part = status.deployment();
             RolloutMembership theirs = part == null ? null : part.membership();
             if (theirs != null
                     && status.is(DeploymentStatus.SUCCESSFUL)
-                    && !theirs.regions().contains(region)) {
+                    && !theirs.regions().contains(rollout.region())) {
                 return part;
             }
         }
         return null;
+    }
+
+    /** The same status, in which {@code standIn} stands for the other regions that did not answer. */
+    RolloutStatus withSilentRegionsAs(Deployment standIn) {
+        List<RegionStatus> statuses = new ArrayList<>(regions);
+        statuses.replaceAll(status -> status.isRead() || status.region().equals(rollout.region())
+                ? status
+                : new RegionStatus(status.region(), true, standIn, false));
+        return new RolloutStatus(rollout, statuses, ownView);
     }
 
     /**

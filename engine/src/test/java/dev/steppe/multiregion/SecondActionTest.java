@@ -415,6 +415,20 @@ final class SecondActionTest {
     }
 
     @Test
+    void aCatchUpEndsAlthoughAllOtherRegionsAreLostDuringIt() {
+        register();
+        world.region("c").worker.isOnHold = true;
+        String rollout = submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("c"));
+        world.runUntil("c has started", () -> world.region("c").release().equals("v1"));
+
+        world.cutOff.addAll(List.of("a", "b"));
+        world.region("c").worker.isOnHold = false;
+        world.runFor(60_000);
+
+        assertSuccessful(rollout, "v1");
+    }
+
+    @Test
     void aRevertGoesOnWithoutARegionThatHasLeftTheFederation() {
         stableOn("v1");
         world.cutOff.add("c");
