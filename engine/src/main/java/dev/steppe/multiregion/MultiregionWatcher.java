@@ -110,7 +110,8 @@ final class MultiregionWatcher implements RolloutWatcher {
             OperatorCommand command =
                     new OperatorCommand(settings, intentOutbox, commanded, federated, ownRegion, seen);
             commands.add(command);
-            command.begin(rollouts.underWay(commanded.job()), nowMs);
+            command.begin(
+                    rollouts.underWay(commanded.job()), rollouts.open(commanded.job(), commanded.rolloutId()), nowMs);
         } else if (event instanceof RolloutEvent.Changed changed) {
             seen.changed(changed.view().job());
             changed(changed.view(), nowMs);

@@ -50,6 +50,13 @@ final class OpenRollouts {
                 .orElse(null);
     }
 
+    /** That rollout of {@code job}, also if it is superseded; null unless it is open in this region. */
+    @Nullable
+    RolloutMembership open(JobKey job, String rolloutId) {
+        RolloutEvaluator rollout = byId.get(rolloutId);
+        return rollout == null || !rollout.job().equals(job) ? null : rollout.open();
+    }
+
     /** Starts the passes that are due. */
     void wakeDue(long nowMs) {
         for (String rolloutId : passes.takeDue(nowMs)) {

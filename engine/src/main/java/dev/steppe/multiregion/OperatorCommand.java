@@ -49,6 +49,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     private List<String> silent = List.of();
 
     private @Nullable RolloutMembership underWay;
+    private @Nullable RolloutMembership named;
     /** The rollout that is meant and read by its id, as another covers it; null if the newest parts are read. */
     private @Nullable RolloutMembership uncovered;
 
@@ -81,9 +82,11 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
      * has the regions read in any case.
      *
      * @param ownRollout the rollout of the job that is under way in this region; null if none is
+     * @param namedRollout the rollout that the command names, if it is open in this region; else null
      */
-    void begin(@Nullable RolloutMembership ownRollout, long nowMs) {
+    void begin(@Nullable RolloutMembership ownRollout, @Nullable RolloutMembership namedRollout, long nowMs) {
         underWay = ownRollout;
+        named = namedRollout;
         if (!VERBS.contains(command.verb())) {
             refuse("a rollout takes no command " + command.verb() + "; there are " + String.join(", ", VERBS));
         } else if (command.verb().equals("status")
@@ -116,12 +119,18 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
 
     /** The rollout that is meant, if the newest parts of the regions do not show it whole; else null. */
     private @Nullable RolloutMembership coveredRollout() {
-        if (isOwnRolloutCovered()) {
-            return underWay;
-        }
         Map<String, Seen> regions = seen.regions(command.job());
         Deployment deployment = regions == null ? null : RolloutReports.newest(regions);
         RolloutMembership highest = deployment == null ? null : deployment.membership();
+        // The later rollout may never reach a region that it has left out, so the open one can be steered by name.
+        if (named != null
+                && highest != null
+                && !highest.rolloutId().equals(named.rolloutId())
+                && !highest.regions().contains(named.region())) {
+            return named;
+        } else if (isOwnRolloutCovered()) {
+            return underWay;
+        }
         // A read by id needs no token, so only a region of the rollout may send it.
         if (regions == null || highest == null || !highest.regions().contains(ownRegion)) {
             return null;
@@ -161,10 +170,8 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         }
         List<RegionStatus> parts =
                 RolloutReports.statusOf(deployment, highest, regions).regions();
-        // A region that was left out may never learn of the later rollout, so its own can be steered by name.
         boolean isLeftOut = !highest.regions().contains(underWay.region());
         return Collections.disjoint(highest.regions(), underWay.regions())
-                || (isLeftOut && command.rolloutId().equals(underWay.rolloutId()))
                 || (parts.stream().anyMatch(RegionStatus::hasRun)
                         ? !isLeftOut && isNewestIn(regions.get(ownRegion), underWay)
                         : parts.stream().anyMatch(RegionStatus::isTerminal));

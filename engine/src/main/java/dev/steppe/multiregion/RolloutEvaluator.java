@@ -92,6 +92,12 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         return own.status().isTerminal() || memory.isSuperseded() ? null : own;
     }
 
+    /** The part of the own region, also if it is superseded; null if it has ended. */
+    @Nullable
+    RolloutMembership open() {
+        return own.status().isTerminal() ? null : rollout;
+    }
+
     /** Whether nothing is left to do; it then gets no further events. */
     boolean isDone() {
         return isDone;

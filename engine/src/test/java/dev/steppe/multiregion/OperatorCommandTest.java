@@ -148,7 +148,7 @@ final class OperatorCommandTest {
     private void begin(String verb, String rolloutId, String region) {
         Commanded commanded = new Commanded(TICKET, APP, rolloutId, verb, new TreeMap<>(Map.of("region", region)));
         command = new OperatorCommand(WatcherSettings.DEFAULT, outbox, commanded, REGIONS, REGIONS.get(0), seen);
-        command.begin(null, NOW_MS);
+        command.begin(null, null, NOW_MS);
     }
 
     private void answerLook() {

@@ -355,6 +355,22 @@ final class SecondActionTest {
                 world.part("a", first).status());
     }
 
+    @ParameterizedTest
+    @CsvSource({"release, BLOCKED, v1", "abort, FAILED, v0"})
+    void aDeferredRegionThatKnowsOfTheNewerRolloutIsStillSteeredByName(
+            String verb, DeploymentStatus status, String release) {
+        register();
+        String first = awaitingApproval("v1");
+        world.submit("b", app("v2", Approval.FIRST, OnFailure.DEFAULT), deferring("a"));
+        world.runFor(60_000);
+
+        command(verb, Map.of("region", "a", "rollout", first));
+        world.runFor(60_000);
+
+        assertEquals(status, world.part("a", first).status());
+        assertEquals(List.of(release, "v2", "v0"), releases());
+    }
+
     @Test
     void aWithdrawnVersionDoesNotMakeADeferredRegionGiveUpItsVersion() {
         register();
