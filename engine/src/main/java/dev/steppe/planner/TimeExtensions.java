@@ -82,7 +82,7 @@ public final class TimeExtensions {
     }
 
     /** Log time at which reservations expect the allocation to end; Long.MAX_VALUE if they expect no time. */
-    static long endMs(AllocationCursor live, StateView view) {
+    public static long endMs(AllocationCursor live, StateView view) {
         Allocation.Origin origin = live.origin();
         return endMs(live, view.jobVersion(live.job(), origin.jobCreateIndex(), origin.jobVersion()), view);
     }

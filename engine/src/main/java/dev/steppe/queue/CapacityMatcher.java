@@ -364,6 +364,12 @@ final class CapacityMatcher {
         return !bySize.isEmpty() && nowMs - bySize.first().sinceMs >= order.smallFirstMs();
     }
 
+    /** See {@link JobQueue#nextDeadlineMs}. */
+    long nextDeadlineMs() {
+        long promotionMs = bySize.isEmpty() ? Long.MAX_VALUE : bySize.first().sinceMs + order.smallFirstMs();
+        return Math.min(promotionMs, reservations.nextDeadlineMs());
+    }
+
     /** Whether the last match has left work to the next duty cycle. */
     boolean hasBacklog() {
         return isPromotionDue() || reservations.hasBacklog();

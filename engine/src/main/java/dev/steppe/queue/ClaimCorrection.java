@@ -83,6 +83,10 @@ final class ClaimCorrection implements JobReservation.Listener {
         return !outdated.isEmpty();
     }
 
+    long nextExpiryMs() {
+        return nextExpiryMs;
+    }
+
     /** Lets the holders plan again whose plans have expired. */
     void followTime(long nowMs) {
         if (nowMs >= nextExpiryMs) {

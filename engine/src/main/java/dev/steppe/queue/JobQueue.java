@@ -306,6 +306,19 @@ public final class JobQueue {
         return matcher != null && !waiters.isEmpty() && matcher.hasBacklog();
     }
 
+    /**
+     * The first log time at which {@link #dispatch} may decide otherwise although no view has come; Long.MAX_VALUE =
+     * never. A forecast skips the time in between, so every rule that reads the time has to count here.
+     */
+    public long nextDeadlineMs() {
+        return matcher == null || waiters.isEmpty() ? Long.MAX_VALUE : matcher.nextDeadlineMs();
+    }
+
+    /** The work since the index was last built, in steps that cost about as much as a look at a node. */
+    public long stepCount() {
+        return matcher == null ? 0 : matcher.visitedCount() + matcher.planningUnits();
+    }
+
     /** What has to be stored now of the namespaces' past use; null if nothing. */
     public @Nullable Command takeWrites(long nowMs) {
         return pastUse == null ? null : pastUse.takeWrites(nowMs);

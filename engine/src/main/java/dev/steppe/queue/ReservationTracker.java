@@ -302,6 +302,11 @@ final class ReservationTracker {
                         || improvements.hasWork());
     }
 
+    /** See {@link JobQueue#nextDeadlineMs}. */
+    long nextDeadlineMs() {
+        return Math.min(claims.nextExpiryMs(), notYetDue.isEmpty() ? Long.MAX_VALUE : notYetDue.first().dueMs);
+    }
+
     long spentUnits() {
         return budget.spentUnits();
     }

@@ -230,6 +230,16 @@ public final class EvalBroker {
         return queue.hasBacklog() || !unread.isEmpty();
     }
 
+    /** See {@link JobQueue#nextDeadlineMs}. */
+    public long nextQueueDeadlineMs() {
+        return queue.nextDeadlineMs();
+    }
+
+    /** See {@link JobQueue#stepCount}. */
+    public long queueStepCount() {
+        return queue.stepCount();
+    }
+
     /** Whether any job waits for capacity. */
     public boolean hasWaiters() {
         return queue.size() > 0;
