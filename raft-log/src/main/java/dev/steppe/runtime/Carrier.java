@@ -10,7 +10,7 @@ public interface Carrier {
      * itself without a pause calls this first, or an event loop would not read its sockets. On the carrier's thread
      * only.
      */
-    default boolean postpones(Runnable task) {
+    default boolean tryPostpone(Runnable task) {
         return false;
     }
 

@@ -61,7 +61,7 @@ final class HostedAgents {
     }
 
     private void runDutyCycle() {
-        if (followsAnotherCycle && host.isRunning() && carrier.postpones(dutyCycle)) {
+        if (followsAnotherCycle && host.isRunning() && carrier.tryPostpone(dutyCycle)) {
             followsAnotherCycle = false;
             return; // The cycle stays due, so no signal queues it before the carrier's own work.
         }

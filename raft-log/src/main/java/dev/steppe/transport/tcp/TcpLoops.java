@@ -191,7 +191,7 @@ public final class TcpLoops implements Carrier, AutoCloseable {
      * scheduled task only after the next read.
      */
     @Override
-    public boolean postpones(Runnable task) {
+    public boolean tryPostpone(Runnable task) {
         long nowNs = nowNs();
         if (Math.abs(nowNs - postponedNs) < UNREAD_MAX_NS) {
             return false;
