@@ -250,6 +250,11 @@ final class Calendar {
         return inUse.get(ordinal) || evictions.mayHaveVictimsOn(ordinal, priority, view);
     }
 
+    /** False only if a job of this priority can evict nothing. */
+    boolean mayEvictAnywhere(int priority) {
+        return evictions.mayHaveVictims(priority, view);
+    }
+
     /** What comes free on the node and when, if only batch work ends. Valid for this view. */
     NodeOutlook outlook(int ordinal) {
         NodeEntry entry = entryOf(ordinal);

@@ -174,6 +174,7 @@ final class NodeOffering implements Supply {
         }
         return mayTake(lane.reclaim(), lane.partition(), first, least)
                         && room(lane.reclaim()).hasParts(needs)
+                        && !awaitsShutdown(sample, needs, room(lane.reclaim()).left())
                         && spareAtMost(lane.reclaim(), lane.partition(), first, least)
                                 .coversPartsOf(needs.amounts())
                 ? Suitability.MAYBE
@@ -197,7 +198,24 @@ final class NodeOffering implements Supply {
                 && parts.accounts().admit(demand, view.nodeAt(ordinal).node(), nowMs)
                 && (!needs.isOnePerNode() || takesSibling(demand, needs))
                 && room.hasParts(needs)
+                && !awaitsShutdown(demand, needs, needs.amounts().on(ordinal, view))
                 && (!demand.isAllAtOnce() || fleet.admits(waiter, ordinal, nowMs));
+    }
+
+    /**
+     * Whether a job that may preempt has to wait for the parts of allocations that are shutting down. Its planner takes
+     * these over only if it would evict otherwise. So the job waits if {@code most} is free here without a victim, and
+     * if it can evict elsewhere, that node wakes it. A gang may need both nodes.
+     */
+    private boolean awaitsShutdown(Demand demand, Demand.Needs needs, NodeAmounts most) {
+        ReclaimRule reclaim = demand.lane.reclaim();
+        if (reclaim.priority() == 0 || view.shuttingDownCursorOn(ordinal).count() == 0) {
+            return false;
+        }
+        NodeRoom withoutVictims = room(new ReclaimRule(0, reclaim.replaced()));
+        return withoutVictims.left().covers(most)
+                && !(demand.isAllAtOnce() && parts.calendar().mayEvictAnywhere(reclaim.priority()))
+                && withoutVictims.awaitsParts(needs);
     }
 
     /** Whether the node or an account may have more than the waiter's planner found. */

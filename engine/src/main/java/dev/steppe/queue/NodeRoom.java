@@ -9,7 +9,9 @@ import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What a node has free once a job has reclaimed what it may, less what was taken since. Used by one thread. */
 final class NodeRoom {
@@ -17,6 +19,9 @@ final class NodeRoom {
     private final int ordinal;
     private final ReclaimRule reclaim;
     private final List<Held> taken = new ArrayList<>();
+    /** The answers of {@link #hasParts} since anything was taken, as all lanes of one request ask the same. */
+    private final Map<GroupRequest, Boolean> answers = new IdentityHashMap<>(2); // look-up only
+
     private NodeAmounts left;
     private int takenCount;
 
@@ -55,7 +60,21 @@ final class NodeRoom {
     /** Whether the node has the ports, cores and devices of one more allocation, and may have one more at all. */
     boolean hasParts(Demand.Needs needs) {
         int countMax = view.nodeAt(ordinal).node().equipment().allocationsMax();
-        return (countMax == 0 || stayingCount() + takenCount < countMax) && parts(needs) instanceof NodeOffer.Given;
+        if (countMax != 0 && stayingCount() + takenCount >= countMax) {
+            return false;
+        }
+        return needs.parts().isEverywhere()
+                || answers.computeIfAbsent(needs.parts(), _ -> parts(needs, takesOver()) instanceof NodeOffer.Given);
+    }
+
+    /** Whether only allocations that are shutting down keep the ports, cores or devices from one more allocation. */
+    boolean awaitsParts(Demand.Needs needs) {
+        return !hasParts(needs) && parts(needs, /* takesOver= */ true) instanceof NodeOffer.Given;
+    }
+
+    /** Whether the parts of allocations that are shutting down count as free. */
+    private boolean takesOver() {
+        return reclaim.priority() != 0 && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
     }
 
     private int stayingCount() {
@@ -68,15 +87,16 @@ final class NodeRoom {
 
     /** Takes what one allocation needs; the amounts become negative if it does not fit. */
     void take(Demand.Needs needs) {
-        if (!needs.parts().isEverywhere() && parts(needs) instanceof NodeOffer.Given given) {
+        if (!needs.parts().isEverywhere() && parts(needs, takesOver()) instanceof NodeOffer.Given given) {
             taken.add(given.held());
         }
         left = left.minus(needs.amounts().withoutPorts().on(ordinal, view));
         takenCount++;
+        answers.clear();
     }
 
     /** By the planner's own code. */
-    private NodeOffer parts(Demand.Needs needs) {
+    private NodeOffer parts(Demand.Needs needs, boolean takesOver) {
         GroupRequest parts = needs.parts();
         return parts.isEverywhere()
                 ? parts.everywhere()
@@ -84,7 +104,7 @@ final class NodeRoom {
                         view.nodeAt(ordinal).node(),
                         view.liveCountOn(ordinal) + takenCount,
                         this::mayBeHeld,
-                        this::occupancy);
+                        () -> occupancy(takesOver));
     }
 
     private boolean mayBeHeld(int port) {
@@ -97,14 +117,14 @@ final class NodeRoom {
                 || view.liveCursorOn(ordinal).hasLive(live -> live.holdsPort(port));
     }
 
-    private Occupancy occupancy() {
+    private Occupancy occupancy(boolean takesOver) {
         Occupancy occupancy = new Occupancy(view.nodeAt(ordinal).node());
         for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
             if (!live.held().isNone() && !reclaim.covers(live, view)) {
                 occupancy.take(live.held());
             }
         }
-        if (reclaim.priority() == 0 || !view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE)) {
+        if (!takesOver) {
             for (AllocationCursor row = view.shuttingDownCursorOn(ordinal); row.next(); ) {
                 if (!row.held().isNone()) {
                     occupancy.take(row.held());

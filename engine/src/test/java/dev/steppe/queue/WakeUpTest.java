@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What wakes a blocked job, and what does not, through broker and planner. */
 final class WakeUpTest {
@@ -65,6 +67,54 @@ final class WakeUpTest {
 
         world.run(QueueWorld.batch("urgent", 1, 1).withPriority(55));
         assertEquals(Set.of("urgent", "next"), world.running());
+        assertEquals(0, world.repairCount());
+    }
+
+    /** A victim that the jobs do not need lets them take over nothing. */
+    @ParameterizedTest
+    @CsvSource({"false, 50", "true, 50", "false, 10"})
+    void plansNoJobForDevicesThatAreShuttingDownUnlessItHasToEvict(boolean isGang, int neighbourPriority) {
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.DEFAULT.algorithm(), all, false, false, false)));
+        world.register(QueueWorld.withGpus(QueueWorld.node("n1", 16), "acme", 2));
+        world.run(
+                QueueWorld.withGpus(QueueWorld.batch("old", 1, 1), 2),
+                QueueWorld.batch("neighbour", 1, 1).withPriority(neighbourPriority));
+        Allocation old = world.live("old").get(0);
+        world.report(old, ClientStatus.RUNNING);
+        for (int i = 1; i <= 5; i++) {
+            world.run(QueueWorld.withGpus(QueueWorld.batch("next" + i, 2, i), 1).withAllAtOnce(isGang));
+        }
+        int countBefore = world.attemptCount();
+
+        world.apply(new Command.StopJob(JobKey.of("old")));
+        world.settle();
+
+        assertEquals(1, world.attemptCount() - countBefore, "only the stop is planned");
+        world.end(old);
+        world.settle();
+        assertEquals(Set.of("neighbour", "next1"), world.running());
+    }
+
+    @Test
+    void wakesAGangForDevicesThatAreShuttingDownIfItCanEvictForItsOtherMember() {
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.DEFAULT.algorithm(), all, false, false, false)));
+        world.register(
+                QueueWorld.withGpus(QueueWorld.node("n1", 4), "acme", 1),
+                QueueWorld.withGpus(QueueWorld.node("n2", 4), "acme", 1));
+        world.run(
+                QueueWorld.withGpus(QueueWorld.batch("old", 1, 1), 1),
+                QueueWorld.withGpus(QueueWorld.batch("low", 1, 1), 1).withPriority(10));
+        world.report(world.live("old").get(0), ClientStatus.RUNNING);
+        world.run(QueueWorld.gang(QueueWorld.withGpus(QueueWorld.batch("gang", 2, 1), 1)));
+
+        world.apply(new Command.StopJob(JobKey.of("old")));
+        world.settle();
+
+        assertEquals(Set.of("gang"), world.running());
         assertEquals(0, world.repairCount());
     }
 

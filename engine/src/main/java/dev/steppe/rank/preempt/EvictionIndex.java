@@ -49,7 +49,12 @@ public final class EvictionIndex {
                 && on(ordinal, view).priorityAtLeast() <= priority - Preemption.PRIORITY_GAP;
     }
 
-    /** The same for a caller that asks about many nodes of a view. */
+    /** The same for the whole fleet. */
+    public boolean mayHaveVictims(int priority, StateView view) {
+        return tiersFor(priority, view).values().stream().anyMatch(nodes -> !nodes.isEmpty());
+    }
+
+    /** Like {@link #mayHaveVictimsOn}, for a caller that asks about many nodes of a view. */
     boolean mayEvictOn(int ordinal, int priority, StateView view) {
         show(view);
         return keys.getInt(ordinal) <= priority - Preemption.PRIORITY_GAP;
