@@ -130,7 +130,8 @@ public record NodeAmounts(
         return new NodeAmounts(0, 0, 0, coreCount, thousandths, DynamicPorts.freeOn(node, held), List.of(), named);
     }
 
-    private static int healthyCount(Held.Device device, Node node) {
+    /** How many instances of {@code device} the node still has, and reports as healthy. */
+    public static int healthyCount(Held.Device device, Node node) {
         int count = 0;
         for (DeviceGroup group : node.equipment().devices()) {
             if (group.id().equals(device.group())) {

@@ -14,6 +14,7 @@ import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.MemberValues;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -21,7 +22,10 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
+import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.FeasibleNodeReader;
 import dev.steppe.planner.Planner;
@@ -30,6 +34,7 @@ import dev.steppe.planner.Shortfall;
 import dev.steppe.planner.UnsettledNodes;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.GroupRequestCache;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -130,16 +135,63 @@ final class DemandReader {
      * core, device or volume, and has no rule about other allocations.
      */
     boolean isPlain(Waiter waiter) {
+        return isPlainButForDevices(waiter)
+                && waiter.topology.isNone()
+                && !Objects.requireNonNull(waiter.demands.get(0).needs).parts().requestsDevices();
+    }
+
+    /** Like {@link #isPlain}, but the waiter may need devices, and may have a topology. */
+    boolean isPlainButForDevices(Waiter waiter) {
         Demand.Needs needs = waiter.demands.get(0).needs;
         return needs != null
                 && waiter.demands.size() == 1
                 && needs.job().type() == JobType.BATCH
-                && needs.parts().isEverywhere()
+                && needs.parts().isDevicesOnly()
                 && !needs.isOnePerNode()
                 && !needs.mountsVolumes()
                 && !waiter.replaces()
-                && waiter.topology.isNone()
                 && checks.isEmpty();
+    }
+
+    /**
+     * Whether amounts tell exactly how many allocations of the waiter fit on these feasible nodes, now and after any
+     * ends, so that a reservation needs no planner. The caller keeps a gang within its domain.
+     */
+    boolean doAmountsDecide(Waiter waiter, List<Integer> ordinals, StateView view) {
+        if (!isPlainButForDevices(waiter)) {
+            return false;
+        }
+        GroupRequest parts = Objects.requireNonNull(waiter.demands.get(0).needs).parts();
+        for (int ordinal : ordinals) {
+            if (view.nodeAt(ordinal).node().equipment().allocationsMax() != 0
+                    || (parts.requestsDevices() && !areDevicesAlike(parts, ordinal, view))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether the request can use any device of the node, and each that an allocation gives back. */
+    private static boolean areDevicesAlike(GroupRequest parts, int ordinal, StateView view) {
+        Node node = view.nodeAt(ordinal).node();
+        List<DeviceGroup> models = node.equipment().devices();
+        if (!parts.requestsWholesOnly()
+                || parts.isAboutInstances()
+                || (models.size() > 1 && !view.follows(ApplyRule.EXACT_DEVICES))
+                || !models.stream().allMatch(parts::couldUse)) {
+            return false;
+        }
+        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+            for (Held.Device device : live.held().devices()) {
+                // Two halves that come free may be of two devices.
+                if (device.thousandths() != 0
+                        || NodeAmounts.healthyCount(device, node)
+                                != device.instances().size()) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** What a planner would place for the waiter in a later state of {@code view}. */

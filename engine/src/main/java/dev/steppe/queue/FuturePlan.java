@@ -191,7 +191,7 @@ final class FuturePlan {
             if (demand.isAllAtOnce() && ordinals.size() < demand.count && !needs.isOnePerNode() && !waiter.replaces()) {
                 return List.of();
             }
-            if (parts.reader().isPlain(waiter) && ordinals.stream().noneMatch(this::limitsItsAllocations)) {
+            if (parts.reader().doAmountsDecide(waiter, ordinals, view)) {
                 margin = nodes == null ? search.margin() : margin;
                 return ordinals.stream()
                         .map(ordinal -> slotOf(needs, ordinal, null))
@@ -201,10 +201,6 @@ final class FuturePlan {
             searches.add(search);
         }
         return best.isEmpty() ? List.of() : byPlanner(best, searches, countMax);
-    }
-
-    private boolean limitsItsAllocations(int ordinal) {
-        return view.nodeAt(ordinal).node().equipment().allocationsMax() != 0;
     }
 
     /** As few allocations as possible are waited for. Only the planner knows whether the job's rules allow that. */

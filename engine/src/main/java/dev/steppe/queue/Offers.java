@@ -290,7 +290,7 @@ final class Offers {
                 || row.failures().size() != 1
                 || demand.isAllAtOnce()
                 || !demand.lane.reclaim().isNone()
-                || !parts.reader().isPlain(demand.waiter)
+                || !parts.reader().isPlainButForDevices(demand.waiter)
                 || !parts.view().isUnplaced(row.job())) {
             return false;
         }
