@@ -56,7 +56,7 @@ record FleetCounts(GroupContext terms, ShortageCounts filtered, ShortageCounts e
         for (int ordinal = claimed.nextSetBit(0); ordinal >= 0; ordinal = claimed.nextSetBit(ordinal + 1)) {
             boolean hasRoom = !refused.get(ordinal)
                     && Arrays.binarySearch(admitted, ordinal) >= 0
-                    && search.shortage(request, ordinal) == null;
+                    && search.fits(request, ordinal);
             Claim claim = hasRoom ? terms.claimOn(ordinal) : null;
             if (claim != null) {
                 exhausted.add(

@@ -5,7 +5,6 @@ import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.rank.PlacementSearch;
-import dev.steppe.rank.Shortages;
 import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.ArrayList;
@@ -50,12 +49,13 @@ record MemberDemand(NodeAmounts need, int count, int perNodeMax, BitSet feasible
         boolean isApart = PlacementConstraints.keepHostsDistinct(group.constraints())
                 || PlacementConstraints.keepHostsDistinct(terms.version().spec().constraints());
         MemberDemand demand = empty(need, count, isApart ? 1 : Integer.MAX_VALUE);
-        Shortages shortages = search.shortages(terms.request(0, Wish.Where.ANYWHERE, false), nodes);
-        for (int i = 0; i < nodes.length; i++) {
-            demand.feasible.set(nodes[i]);
-            if ((shortages.hasCapacity(i) || terms.allowPreemption()) && isOpen(nodes[i], terms)) {
-                demand.open.set(nodes[i]);
-                demand.free.set(nodes[i], shortages.hasCapacity(i));
+        Wish request = terms.request(0, Wish.Where.ANYWHERE, false);
+        for (int ordinal : nodes) {
+            demand.feasible.set(ordinal);
+            boolean fits = search.fits(request, ordinal);
+            if ((fits || terms.allowPreemption()) && isOpen(ordinal, terms)) {
+                demand.open.set(ordinal);
+                demand.free.set(ordinal, fits);
             }
         }
         return demand;

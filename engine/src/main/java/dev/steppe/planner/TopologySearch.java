@@ -17,6 +17,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.DomainLosses.Loss;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Shard;
+import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import dev.steppe.state.StateView;
@@ -148,8 +149,7 @@ final class TopologySearch {
             return;
         }
         DomainRoom room = survey(placements, proposal, tools);
-        List<Integer> singles =
-                own.isEmpty() ? singles(room, homeOf(placements.get(0), tools), tools.search) : own.subList(0, 1);
+        List<Integer> singles = own.isEmpty() ? singles(room, placements, tools) : own.subList(0, 1);
         boolean mayPreempt =
                 !isGuess && view.config().preemption().isAllowedFor(job.spec().type());
         for (int domain : singles) {
@@ -196,15 +196,16 @@ final class TopologySearch {
                 : live.in(domains).stream().findFirst().orElse(Domains.NONE);
     }
 
-    /** The domains to try for free room, in order. A gang without devices first tries those without GPUs. */
-    private List<Integer> singles(DomainRoom room, int home, PlacementSearch search) {
+    /** The domains to try for free room, in order. Those without GPUs come first if all members spare GPU nodes. */
+    private List<Integer> singles(DomainRoom room, List<Placement> placements, Tools tools) {
+        int home = homeOf(placements.get(0), tools);
         List<Integer> fitting = room.byRoom().stream().filter(room::mayFit).toList();
         Set<Integer> singles = new LinkedHashSet<>(home == Domains.NONE ? List.of() : List.of(home));
-        if (!requestsDevices()) {
+        if (placements.stream().allMatch(placement -> sparesGpuNodes(placement, tools))) {
             addTightestAndRoomiest(
                     fitting.stream()
                             .filter(domain ->
-                                    IntStream.of(domains.nodesOf(domain)).noneMatch(search::hasGpus))
+                                    IntStream.of(domains.nodesOf(domain)).noneMatch(tools.search::hasGpus))
                             .toList(),
                     singles);
         }
@@ -212,10 +213,9 @@ final class TopologySearch {
         return List.copyOf(singles);
     }
 
-    private boolean requestsDevices() {
-        return job.spec().groups().stream()
-                .flatMap(group -> group.tasks().stream())
-                .anyMatch(task -> !task.needs().devices().isEmpty());
+    private static boolean sparesGpuNodes(Placement placement, Tools tools) {
+        GroupContext terms = tools.source.terms(placement.version(), placement.group());
+        return tools.search.sparesGpuNodes(terms.request(0, Wish.Where.ANYWHERE, false));
     }
 
     private static void addTightestAndRoomiest(List<Integer> fitting, Set<Integer> singles) {

@@ -83,6 +83,14 @@ final class AssignableResources {
         return true;
     }
 
+    /** See {@link FreeDeviceCache#hasTooFew}. */
+    boolean hasTooFewDevices(int ordinal) {
+        return needs.requestsDevices()
+                && attempt.nodes()
+                        .freeDevices()
+                        .hasTooFew(needs, attempt.rows().row(ordinal).node(), ordinal, attempt.proposal());
+    }
+
     /** Whether the group needs nothing else but ports, and the node {@linkplain GroupRequest#roughlyOn has them}. */
     boolean hasPortsToSpare(int ordinal) {
         ProposedState proposal = attempt.proposal();
@@ -132,6 +140,9 @@ final class AssignableResources {
                     || proposal.shuttingDownOn(ordinal).isEmpty()) {
                 return result;
             }
+        }
+        if (gone.isEmpty() && !needs.requestsPorts() && hasTooFewDevices(ordinal)) { // Ports are the first reason.
+            return GroupRequest.MISSING_DEVICES;
         }
         Node node = nodeAt(ordinal);
         NodeOffer result = needs.on(

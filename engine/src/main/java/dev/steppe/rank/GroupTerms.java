@@ -14,6 +14,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.rank.NodesWithoutGpus.Narrowing;
 import dev.steppe.rank.fragment.FragmentPolicy;
 import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.AffinityTerm;
@@ -71,7 +72,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private final boolean hasScorers;
     private final boolean isFullnessAll;
     private final boolean sparesGpuNodes;
-    private NodesWithoutGpus.Need narrowing = NodesWithoutGpus.Need.NOT_YET;
+    private Narrowing narrowing = Narrowing.UNDECIDED;
     private final boolean isRankedByVectors;
     private final boolean hasVolumesOfItsOwn; // each allocation may need other nodes
     private final @Nullable PreferenceTerms preferences;
@@ -230,16 +231,22 @@ final class GroupTerms implements NodeSearch.Judge {
         return isFullnessAll && config.algorithm() == Algorithm.BINPACK;
     }
 
-    NodesWithoutGpus.Need narrowing() {
-        return sparesGpuNodes ? narrowing : NodesWithoutGpus.Need.NONE;
+    /** See {@code engine/docs/reference/scoring.md#nodes-with-gpus}. */
+    boolean sparesGpuNodes() {
+        return sparesGpuNodes;
     }
 
-    void setNarrowing(NodesWithoutGpus.Need need) {
-        narrowing = need;
+    Narrowing narrowing() {
+        return sparesGpuNodes ? narrowing : Narrowing.OFF;
     }
 
-    private void mayHaveRoomWithoutGpus() {
-        narrowing = narrowing == NodesWithoutGpus.Need.NONE ? NodesWithoutGpus.Need.NOT_YET : narrowing;
+    void setNarrowing(Narrowing next) {
+        narrowing = next;
+    }
+
+    /** The nodes without GPUs may have room again. */
+    private void reconsiderNarrowing() {
+        narrowing = narrowing == Narrowing.OFF ? Narrowing.UNDECIDED : narrowing;
     }
 
     /** The filter may admit nodes from now on that it has refused. */
@@ -421,7 +428,7 @@ final class GroupTerms implements NodeSearch.Judge {
         }
         if (more < 0) {
             full.clear(ordinal);
-            mayHaveRoomWithoutGpus();
+            reconsiderNarrowing();
         }
         if (!isCounted) {
             return;
@@ -455,7 +462,7 @@ final class GroupTerms implements NodeSearch.Judge {
         lastOffer = null;
         if (hasVolumesOfItsOwn) {
             forgetRefusals();
-            mayHaveRoomWithoutGpus();
+            reconsiderNarrowing();
         }
         if (fragments != null) {
             fragments.refresh();

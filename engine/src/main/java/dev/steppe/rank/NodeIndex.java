@@ -223,6 +223,7 @@ final class NodeIndex {
             own = new PoolGrids(new ArrayList<>(), new Long2ObjectHashMap<>());
             byPool.put(pool, own);
         }
+        // Nodes with GPUs have grids of their own. No capacity is negative, so the complement is no other key.
         long ownKey = hasGpus ? ~key : key;
         CapacityGrid known = own.byCapacity.get(ownKey);
         if (known != null) {

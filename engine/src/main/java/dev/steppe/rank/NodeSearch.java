@@ -50,6 +50,7 @@ final class NodeSearch {
     private final NodeColumnCache columns = new NodeColumnCache();
     private final NodeVectorsCache vectors = new NodeVectorsCache(this);
     private final ShortageCensusCache censuses = new ShortageCensusCache();
+    private final FreeDeviceCache freeDevices = new FreeDeviceCache();
     private IntFunction<PoolPart> parts = _ -> new PoolPart(Job.DEFAULT_POOL, false);
     private @Nullable PoolPart[] partOfClass = {};
     private int nodeCount;
@@ -218,6 +219,10 @@ final class NodeSearch {
     /** The counts of what nodes lack. */
     ShortageCensusCache censuses() {
         return censuses;
+    }
+
+    FreeDeviceCache freeDevices() {
+        return freeDevices;
     }
 
     /** Whether there is an index. */

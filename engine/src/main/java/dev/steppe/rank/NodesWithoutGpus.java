@@ -11,14 +11,14 @@ final class NodesWithoutGpus implements NodeFilter {
     private final NodeRowCache rows;
     private @Nullable NodeFilter all;
 
-    /** What a group has learnt about these nodes in one attempt. */
-    enum Need {
+    /** Whether the searches of a group are narrowed to these nodes, by what it has learnt in one attempt. */
+    enum Narrowing {
         /** No GPU node has won a search, so none has to be excluded. */
-        NOT_YET,
+        UNDECIDED,
         /** A GPU node has won, and another node had room. */
-        NARROW,
+        ON,
         /** The other nodes are full, or the group has wishes of its own. */
-        NONE
+        OFF
     }
 
     NodesWithoutGpus(NodeRowCache rows) {

@@ -9,7 +9,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.reason.CodedReason;
-import dev.steppe.rank.NodesWithoutGpus.Need;
+import dev.steppe.rank.NodesWithoutGpus.Narrowing;
 import dev.steppe.rank.fragment.FragmentPolicy;
 import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequestCache;
@@ -152,6 +152,7 @@ public final class PlacementSearch {
         nodes.show(newest.nodes());
         rows.clear();
         nodes.censuses().clear();
+        nodes.freeDevices().clear();
         PlacementSearch next = new PlacementSearch(nodes, partitions, rows, newReader, newVictims, scorers);
         if (!spareMarks.isEmpty()) {
             next.spareMarks.add(spareMarks.get(0)); // Most jobs have one group.
@@ -244,7 +245,7 @@ public final class PlacementSearch {
     public void forgetRefusals() {
         for (GroupTerms terms : groups) {
             terms.forgetRefusals();
-            terms.setNarrowing(Need.NOT_YET);
+            terms.setNarrowing(Narrowing.UNDECIDED);
         }
     }
 
@@ -267,10 +268,10 @@ public final class PlacementSearch {
         if (named != NodeSearch.NONE || !where.only().isEmpty()) {
             return named == NodeSearch.NONE ? null : choiceOf(terms, named, NO_VICTIMS);
         }
-        if (terms.narrowing() != Need.NARROW) {
+        if (terms.narrowing() != Narrowing.ON) {
             PlacementChoice best = chooseBest(filter, terms);
             if (best == null
-                    || terms.narrowing() == Need.NONE
+                    || terms.narrowing() == Narrowing.OFF
                     || !rows.hasGpus(best.nodeOrdinal())
                     || !rows.hasAnyNodeWithoutGpus()) {
                 return best;
@@ -283,10 +284,10 @@ public final class PlacementSearch {
     private @Nullable PlacementChoice chooseWithoutGpusFirst(Wish.Where where, NodeFilter filter, GroupTerms terms) {
         PlacementChoice plain = chooseBest(withoutGpus.among(filter), terms);
         if (plain != null && !where.penalised().contains(rows.id(plain.nodeOrdinal()))) {
-            terms.setNarrowing(Need.NARROW);
+            terms.setNarrowing(Narrowing.ON);
             return plain;
         }
-        terms.setNarrowing(plain == null ? Need.NONE : Need.NOT_YET);
+        terms.setNarrowing(plain == null ? Narrowing.OFF : Narrowing.UNDECIDED);
         terms.forgetRefusals();
         return chooseBest(filter, terms);
     }
@@ -424,6 +425,11 @@ public final class PlacementSearch {
         return termsOf(request).requestedOn(nodeOrdinal);
     }
 
+    /** Whether the request goes to a node with GPUs only if no other node has room. */
+    public boolean sparesGpuNodes(Wish request) {
+        return termsOf(request).sparesGpuNodes();
+    }
+
     /** Whether the node has GPUs, free or not. */
     public boolean hasGpus(int nodeOrdinal) {
         return rows.hasGpus(nodeOrdinal);
@@ -484,6 +490,14 @@ public final class PlacementSearch {
      */
     public @Nullable CodedReason shortage(Wish request, int nodeOrdinal) {
         return shortage(termsOf(request), nodeOrdinal);
+    }
+
+    /** Whether the node has no {@link #shortage}. Cheaper, as a full node is not searched for the first reason. */
+    public boolean fits(Wish request, int nodeOrdinal) {
+        GroupTerms terms = termsOf(request);
+        return hasCapacity(nodeOrdinal, terms.requestedOn(nodeOrdinal))
+                && !terms.assignable().hasTooFewDevices(nodeOrdinal)
+                && terms.offerOn(nodeOrdinal, List.of()) instanceof NodeOffer.Given;
     }
 
     /** Whether the node lacks CPU, memory, disk or named amounts for the request, and nothing else. */

@@ -120,6 +120,14 @@ final class GpuNodesTest {
     }
 
     @Test
+    void aGangWithAnAffinityTakesTheRackThatFitsBest() {
+        register(2);
+        Job near = each(work("near", 3), group -> group.withAffinity(new Constraint(RACK, "=", "gpu"), 100));
+
+        assertEquals(Map.of("gpu", 3L), run(gang(near).withTopology(Topology.require(RACK))));
+    }
+
+    @Test
     void aGangTakesARackWithoutGpusAlthoughAnotherFitsBetter() {
         register(2);
         Topology rack = Topology.require(RACK);

@@ -31,7 +31,8 @@ public final class GroupRequest {
     /** The reason of a node that has too few cores. */
     public static final CodedReason CORES = ReasonCode.RESOURCE.with("cores");
 
-    private static final NodeOffer MISSING_DEVICES = new NodeOffer.Missing(ReasonCode.DEVICES_IN_USE.reason());
+    /** What a node offers whose free devices do not meet the requests. */
+    public static final NodeOffer MISSING_DEVICES = new NodeOffer.Missing(ReasonCode.DEVICES_IN_USE.reason());
 
     /** A range with so many dynamic ports for each allocation is not about to run out. */
     private static final int WIDE_PORTS = 16;
@@ -232,6 +233,11 @@ public final class GroupRequest {
     /** Whether every device request is for whole devices. */
     public boolean requestsWholesOnly() {
         return devices.isWholesOnly();
+    }
+
+    /** Whether the group needs a port. */
+    public boolean requestsPorts() {
+        return !network.ports().isEmpty();
     }
 
     /** Whether any task needs a device. */
