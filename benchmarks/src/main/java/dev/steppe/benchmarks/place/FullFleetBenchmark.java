@@ -20,7 +20,8 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What a {@link FullFleet} with a long queue costs a whole server on one thread, with its log in memory. The baseline
- * of all features is the plain queue. The times include the simulated workers.
+ * of all features is the plain queue, and that of GPUs is the same racks without them. The times include the simulated
+ * workers.
  *
  * <p>The defaults are for the gate's counts: a small scene and few rounds in a fixed order, whose times are those of
  * cold code. {@code published.json} has the arguments for times.
@@ -48,7 +49,12 @@ public class FullFleetBenchmark {
     public enum Features {
         /** One namespace and one priority, so that no job reserves. */
         PLAIN,
-        ALL
+        /** Tenants, priorities, preemption, reservations, a limit, a named amount, gangs and dependencies. */
+        ALL,
+        /** All these, with jobs that need eighths of a node, and gangs that need whole nodes of one rack. */
+        RACKS,
+        /** The jobs of {@link #RACKS}, which need a GPU for each eighth. */
+        GPUS
     }
 
     @Param
@@ -77,7 +83,7 @@ public class FullFleetBenchmark {
 
     @Setup
     public void fill() throws OperatingFault {
-        scene = new FullFleet(Fleet.named(fleet).nodeCount(), features == Features.ALL);
+        scene = new FullFleet(Fleet.named(fleet).nodeCount(), features);
         scene.fill(waiting);
     }
 
