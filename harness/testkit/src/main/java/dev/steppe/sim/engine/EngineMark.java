@@ -87,6 +87,12 @@ enum EngineMark {
     GANG_CONFINED,
     /** Members were added to the live members of such a gang. */
     GANG_JOINED,
+    /** With reservations, such a gang waited for the end of batch allocations. */
+    GANG_AWAITED_DOMAIN,
+    /** The same for a gang that needs devices. */
+    GANG_AWAITED_DEVICES,
+    /** The evictions of a gang with a topology were judged. */
+    GANG_EVICTED_FOR_DOMAIN,
     DEPENDENCY_MET,
     MOVE_BEGUN,
     MOVE_STARTED_FIRST,
@@ -144,6 +150,9 @@ enum EngineMark {
             PAST_USE_STORED,
             GANG_CONFINED,
             GANG_JOINED,
+            GANG_AWAITED_DOMAIN,
+            GANG_AWAITED_DEVICES,
+            GANG_EVICTED_FOR_DOMAIN,
             DEPENDENCY_MET,
             MOVE_BEGUN,
             MOVE_STARTED_FIRST,

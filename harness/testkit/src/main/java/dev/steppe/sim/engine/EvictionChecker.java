@@ -153,6 +153,7 @@ final class EvictionChecker {
         for (Plan.Eviction eviction : readings.isEmpty() ? List.<Plan.Eviction>of() : plan.evictions()) {
             boolean isNeedless = readings.stream().allMatch(reading -> reading.canStay(eviction.id()));
             findings.check(!isNeedless, "PL22", "evicts " + eviction.id() + " needlessly", plan);
+            findings.metIf(!Topology.of(readings.get(0).job).isNone(), EngineMark.GANG_EVICTED_FOR_DOMAIN);
         }
     }
 

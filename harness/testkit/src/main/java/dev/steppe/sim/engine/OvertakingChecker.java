@@ -6,6 +6,7 @@ import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
@@ -156,6 +157,11 @@ final class OvertakingChecker {
                 return null;
             }
             findings.met(EngineMark.WAITED_FOR_BATCH_WORK);
+            if (GangDomains.isRequired(job.spec())) {
+                findings.met(EngineMark.GANG_AWAITED_DOMAIN);
+                Task task = job.spec().groups().get(0).tasks().get(0);
+                findings.metIf(!task.needs().devices().isEmpty(), EngineMark.GANG_AWAITED_DEVICES);
+            }
             findings.metIf(awaitsNamedAmount(), EngineMark.WAITED_FOR_AMOUNT);
             findings.metIf(terms.policy().smallFirstMs() > 0 && isPassedBySize(), EngineMark.SMALL_WENT_FIRST);
             return new Round(terms, view.index(), backfillEndMs(view.index()), count, sinceMs);

@@ -97,13 +97,17 @@ final class QueueGenerator {
         return new Contest(Scarcity.SEATS, (int) seatCount / QUARTERS, namespaces(), List.of());
     }
 
-    private Contest forNode(Scarcity scarcity) {
+    private List<Node> nodesWith(Scarcity scarcity) {
         List<Node> nodes = new ArrayList<>();
         for (int ordinal = 0; ordinal < run.fleet().clients().size(); ordinal++) {
             nodes.add(work.node(ordinal));
         }
         nodes.removeIf(node -> scarcity.on(node) == 0);
-        Node node = random.of(nodes);
+        return nodes;
+    }
+
+    private Contest forNode(Scarcity scarcity) {
+        Node node = random.of(nodesWith(scarcity));
         // Every allocation needs memory and disk, so some are left for those of other jobs.
         int partCount = scarcity == Scarcity.MEMORY || scarcity == Scarcity.DISK ? QUARTERS + 1 : QUARTERS;
         return new Contest(scarcity, scarcity.on(node) / partCount, namespaces(), List.of(MixedWork.only(node)));
@@ -142,12 +146,16 @@ final class QueueGenerator {
         }
     }
 
-    /** Allocations of half a node fill the fleet. A gang with a topology arrives, and behind it more of them. */
+    /**
+     * Allocations with half of the CPU or of the GPUs of a node fill the fleet. A gang with a topology arrives, and
+     * behind it more of them.
+     */
     private void stageForDomain() {
         long number = random.below(1_000_000);
-        int nodeCount = run.fleet().clients().size();
-        int halfMhz = Scarcity.CPU.on(work.node(random.below(nodeCount))) / 2;
-        Contest contest = new Contest(Scarcity.CPU, halfMhz, namespaces(), List.of());
+        Scarcity scarcity = number % 3 == 0 ? Scarcity.GPUS : Scarcity.CPU;
+        List<Node> nodes = nodesWith(scarcity);
+        int nodeCount = nodes.size();
+        Contest contest = new Contest(scarcity, scarcity.on(random.of(nodes)) / 2, namespaces(), List.of());
         boolean areTimed = random.hits(600);
         submit(0, contender(contest, "wide-" + number, (int) random.between(nodeCount, 2L * nodeCount), 1, areTimed));
         int count = (int) random.between(2, QUARTERS);

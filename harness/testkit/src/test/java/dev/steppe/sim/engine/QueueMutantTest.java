@@ -11,6 +11,7 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -68,7 +69,10 @@ class QueueMutantTest {
         "QM16, PL28, past-use",
         "QM17, PL21, raise:limit:SEATS raise:node:BANDWIDTH preference",
         "QM18, PL21, second",
-        "QM19, PL29, topology"
+        "QM19, PL29, topology",
+        "QM10, PL21, rack:CPU rack:GPUS",
+        "QM30, PL13, freed-rack:CPU freed-rack:GPUS",
+        "QM31, PL22, free-rack:CPU free-rack:GPUS"
     })
     @Tag("extended")
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scenes) throws Exception {
@@ -140,6 +144,8 @@ class QueueMutantTest {
                     String[] words = name.split(":");
                     if (words.length == 1) {
                         waitBehindAnotherJob(name);
+                    } else if (words.length == 2) {
+                        contendForARack(words[0], Scarcity.valueOf(words[1]));
                     } else {
                         contend(words[0], words[1], Scarcity.valueOf(words[2]));
                     }
@@ -266,6 +272,48 @@ class QueueMutantTest {
                     .withTopology(Topology.prefer(RandomJobs.RACK)));
             submit(service("web", 1, 100));
             submit(timed(first, 2 * LONG_MS));
+        }
+
+        /** A gang needs all that two nodes of one rack have of a resource. */
+        private void contendForARack(String plot, Scarcity scarcity) {
+            int whole = scarcity.on(world.view().nodeAt(0).node());
+            BiFunction<Job, Integer, Job> needing =
+                    (job, halves) -> changed(job, group -> scarcity.requestedBy(group, whole * halves / 2));
+            Job gang = needing.apply(job("gang", JobType.BATCH, 2, 100, 500), 2)
+                    .withPriority(70)
+                    .withAllAtOnce(true)
+                    .withTopology(Topology.require(RandomJobs.RACK));
+            node("b", NODE_MHZ);
+            List.of("a", "b").forEach(id -> run.fleet().client(id).moveTo("r0"));
+            world.run(1_000);
+            switch (plot) {
+                case "rack" -> {
+                    reserve(ReservationConfig.BY_PRIORITY);
+                    for (int i = 0; i < 2; i++) {
+                        submit(needing.apply(job("first-" + i, JobType.BATCH, 2, 100, 2_000 + 500 * i), 1));
+                    }
+                    submit(gang);
+                    submit(needing.apply(job("small", JobType.BATCH, 60, 100, 2_000), 1));
+                    world.run(8_000);
+                }
+                case "freed-rack" -> {
+                    submit(needing.apply(job("first", JobType.BATCH, 1, 100, 1_000), 2));
+                    submit(gang);
+                    world.run(1_000);
+                }
+                default -> {
+                    var all = new SchedulerConfig.Preemption(true, true, true, true);
+                    world.propose(new Command.SetSchedulerConfig(
+                            new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, all, false, false, false)));
+                    submit(needing.apply(job("first", JobType.BATCH, 2, 100, LONG_MS), 2));
+                    for (String id : List.of("c", "d")) {
+                        node(id, NODE_MHZ);
+                        run.fleet().client(id).moveTo("r1");
+                    }
+                    world.run(1_000);
+                    submit(gang);
+                }
+            }
         }
 
         /** Jobs need quarters of what the node, a quota or a limit has of one resource. */
