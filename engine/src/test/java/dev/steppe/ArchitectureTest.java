@@ -79,6 +79,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 metrics          | AGENT         | applier
                 server.planning  | IO            | applier metrics model.job raft.node.flight
                 leader.broker    | DETERMINISTIC | model.* claim command feasible planner queue state
+                forecast         | DETERMINISTIC | model.* claim command fsm leader.broker pipeline planner queue raft.api.machine state
                 leader.job       | AGENT         | model.* command deadline fsm keyvalue pipeline reconcile state
                 leader.node      | AGENT         | model.* command fsm gateway move reconcile state state.table worker
                 leader.retention | AGENT         | model.* backlog command feasible fsm gateway keyvalue leader.node metrics move pipeline raft.api raft.quorum reconcile state state.table worker

@@ -9,6 +9,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
@@ -78,7 +79,7 @@ final class AccountReport {
         Map<AccountId, String> reasons = new LinkedHashMap<>();
         Map<AccountId, Usage> totals = new HashMap<>(); // look-up only
         for (WaitingGroup waiting : groups) {
-            partsOf(entry.job, waiting.group()).forEach((account, each) -> {
+            partsOf(entry.job, waiting.group(), null, view).forEach((account, each) -> {
                 Usage need =
                         entry.job.allAtOnce() ? totals.merge(account, each.times(waiting.count()), Usage::plus) : each;
                 CodedReason shortage = mayReplace(account, entry.job, blocked)
@@ -105,7 +106,7 @@ final class AccountReport {
         List<WaitingGroup> fitting = new ArrayList<>(1);
         Map<AccountId, Usage> taken = new LinkedHashMap<>();
         for (WaitingGroup waiting : entry.groups()) {
-            Map<AccountId, Usage> parts = partsOf(entry.job, waiting.group());
+            Map<AccountId, Usage> parts = new LinkedHashMap<>(partsOf(entry.job, waiting.group(), null, view));
             int count = waiting.count();
             for (Map.Entry<AccountId, Usage> part : List.copyOf(parts.entrySet())) {
                 AccountId account = part.getKey();
@@ -132,15 +133,15 @@ final class AccountReport {
         return Collections.unmodifiableList(fitting);
     }
 
-    /** The least that one allocation of the group takes from each of its accounts. */
-    private Map<AccountId, Usage> partsOf(Job job, TaskGroup group) {
+    /** What one allocation of the group takes from each of its accounts on {@code node}; null = the least on any. */
+    static Map<AccountId, Usage> partsOf(Job job, TaskGroup group, @Nullable Node node, StateView view) {
         NamedAmounts limits = GroupAmounts.ofLimits(group, view.level());
         List<AccountId> accounts = AccountId.of(job.key().namespace(), limits, view);
         if (accounts.isEmpty()) {
             return Map.of();
         }
-        Usage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())), view.level())
-                .least();
+        GroupUsage each = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())), view.level());
+        Usage usage = node == null ? each.least() : each.on(node);
         Map<AccountId, Usage> parts = new LinkedHashMap<>();
         accounts.forEach(account -> parts.put(account, account.partOf(usage, limits)));
         return Collections.unmodifiableMap(parts);

@@ -1,172 +1,192 @@
 package dev.steppe.queue;
 
+import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.QueueOrder;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.ExpectedStart;
+import dev.steppe.model.placement.ExpectedStart.Reason;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pipeline.JobGate;
-import dev.steppe.queue.ForecastFleet.Opening;
-import dev.steppe.queue.ForecastFleet.Shape;
-import dev.steppe.queue.ForecastJob.Part;
-import dev.steppe.rank.preempt.PreemptionSearch;
+import dev.steppe.queue.QueueEntry.WaitingGroup;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out why a job gets no start from a {@link StartForecast}, which owns it. */
-final class NoStartReasons {
-    static final ExpectedStart TOO_FAR_BACK = ExpectedStart.unknown(ReasonCode.TOO_FAR_BACK.reason());
+/**
+ * Says why a waiting job of one view has no expected start ({@code engine/docs/jobs/queue.md#expected-start}). Used by
+ * one thread.
+ */
+public final class NoStartReasons {
+    /** The forecast has ended before the job's turn. */
+    public static final ExpectedStart TOO_FAR_BACK = ExpectedStart.unknown(ReasonCode.TOO_FAR_BACK.reason());
 
-    private static final ExpectedStart SERVICES = ExpectedStart.unknown(ReasonCode.SERVICES_IN_THE_WAY.reason());
+    /** Rows outlive the rules that accepted them, and the plug-ins of embedders may throw. A planner reports that. */
+    public static final ExpectedStart PLANNING_FAILS = dependsOn("a constraint or a check that fails");
+
+    private static final ExpectedStart ANOTHER_ATTEMPT = dependsOn("another attempt to place it");
+
+    /** A reason that an end may remove is milder than services, and these are milder than too small a region. */
+    private static final Comparator<ExpectedStart> MILDEST_FIRST =
+            Comparator.comparingInt(start -> switch (start.reason().orElseThrow()) {
+                case NO_TIME_LIMIT -> 0;
+                case SERVICES_IN_THE_WAY -> 1;
+                default -> 2;
+            });
 
     private final StateView view;
-    private final ForecastFleet fleet;
-    private final Map<Shape, Room> roomWhenEmpty = new HashMap<>(); // look-up only
-    private final Map<Shape, Room> roomAfterLastEnd = new HashMap<>(); // look-up only
+    private final LastingUse lasting;
+    private final Map<JobKey, ExpectedStart> atRest = new HashMap<>(); // look-up only
 
-    /** Openings by time, and their sum. */
-    private record Room(List<Opening> openings, long count) {
-        static Room of(List<Opening> openings) {
-            return new Room(openings, ForecastJob.countOf(openings));
-        }
-    }
-
-    NoStartReasons(StateView view, ForecastFleet fleet) {
+    /** {@code checks} are those of the planners. */
+    public NoStartReasons(StateView view, PluginChecks checks) {
         this.view = view;
-        this.fleet = fleet;
+        lasting = new LastingUse(view, checks);
     }
 
-    static ExpectedStart dependsOn(String omission) {
-        return ExpectedStart.unknown(ReasonCode.START_DEPENDS.with(omission));
+    private static ExpectedStart dependsOn(String subject) {
+        return ExpectedStart.unknown(ReasonCode.START_DEPENDS.with(subject));
     }
 
-    /** Null unless the job is held or awaits others. */
-    static @Nullable ExpectedStart ofGate(QueueEntry entry, StateView view) {
-        if (!entry.isGated()) {
-            return null;
+    /** Null if the job competes for capacity, in a region that can make a forecast. */
+    static @Nullable ExpectedStart withoutForecast(QueueEntry entry, StateView view) {
+        if (entry.isGated()) {
+            JobGate gate = JobGate.of(view, entry.key());
+            ReasonCode code = gate.isHeld() ? ReasonCode.HELD : ReasonCode.AWAITS_JOB;
+            return gate.isHeld() || gate.awaitsJobs() ? ExpectedStart.unknown(code.reason()) : ANOTHER_ATTEMPT;
+        } else if (view.config().pausesPlanning()) {
+            return dependsOn("planning, which is paused");
         }
-        JobGate gate = JobGate.of(view, entry.key());
-        if (gate.isHeld()) {
-            return ExpectedStart.unknown(ReasonCode.HELD.reason());
-        }
-        return gate.awaitsJobs()
-                ? ExpectedStart.unknown(ReasonCode.AWAITS_JOB.reason())
-                : dependsOn("another attempt to place it");
+        return view.timeline().markCount() == 0
+                ? dependsOn("times that the region does not keep at its apply level")
+                : null;
     }
 
-    /** Null if the forecast can play the job. */
-    @Nullable
-    ExpectedStart ofUnplayable(QueueEntry entry) {
+    /** Why the job has no start whatever ends at its time limit; null if it may have one. */
+    public @Nullable ExpectedStart despiteTimeLimits(JobKey job) {
+        QueueEntry entry = entryOf(job);
+        ExpectedStart reason = entry == null ? ANOTHER_ATTEMPT : reasonOf(entry, false);
+        boolean isBehindWork = reason != null
+                && (reason.obstacle().isPresent() || reason.reason().orElseThrow() == Reason.SERVICES_IN_THE_WAY);
+        return entry != null && isBehindWork && lasting.mayBePreemptedBy(entry.job) ? null : reason;
+    }
+
+    /** Why the job still waits beside these claims, although no allocation has a time limit any more. */
+    public ExpectedStart atRest(JobKey job, Claims claims) {
+        ExpectedStart known = atRest.get(job);
+        if (known != null) {
+            return known;
+        }
+        QueueEntry entry = entryOf(job);
+        if (entry == null) {
+            return ANOTHER_ATTEMPT;
+        }
+        boolean hasVolumes = entry.groups().stream()
+                .anyMatch(waiting -> !waiting.group().needs().volumes().isEmpty());
+        ExpectedStart otherwise = dependsOn(
+                hasVolumes ? "its volumes" : "how its allocations fit beside each other, and beside earlier jobs");
+        atRest.put(job, otherwise); // Holders may be in each other's way.
+        ExpectedStart reason = reasonOf(entry, true);
+        if (reason == null) {
+            reason = lasting.isExhausted() ? TOO_FAR_BACK : behindHolder(entry, claims);
+        }
+        atRest.put(job, Objects.requireNonNullElse(reason, otherwise));
+        return Objects.requireNonNullElse(reason, otherwise);
+    }
+
+    private @Nullable QueueEntry entryOf(JobKey job) {
+        JobVersion version = view.job(job);
+        Evaluation blocked = QueueEntry.blockedOf(job, view);
+        return version == null || blocked == null
+                ? null
+                : new QueueEntry(version.spec(), blocked, false, QueueOrder.BY_AGE, view);
+    }
+
+    private @Nullable ExpectedStart reasonOf(QueueEntry entry, boolean isAtRest) {
+        JobVersion version = Objects.requireNonNull(view.job(entry.key()));
         if (entry.job.type().isOnEveryNode()) {
             return dependsOn("each node, since it runs on all of them");
-        }
-        JobVersion version = view.job(entry.key());
-        if (version != null
-                && view.cursorOfJob(entry.key()).hasLive(live -> !live.origin().isOf(version))) {
+        } else if (view.cursorOfJob(entry.key()).hasLive(live -> !live.origin().isOf(version))) {
             return dependsOn("the allocations that it replaces");
         }
-        return entry.groups().isEmpty() ? dependsOn("another attempt to place it") : null;
+        try {
+            return entry.groups().isEmpty() ? ANOTHER_ATTEMPT : ofGroups(entry, isAtRest);
+        } catch (InvariantBroken broken) {
+            throw broken;
+        } catch (RuntimeException unreadable) {
+            return PLANNING_FAILS;
+        }
     }
 
-    /** Null if the job could start in an empty region. */
-    @Nullable
-    ExpectedStart inEmptyRegion(ForecastJob job) {
-        return ofParts(job, part -> {
-            Room room =
-                    roomWhenEmpty.computeIfAbsent(part.shape, shape -> Room.of(fleet.openingsWhenEmpty(shape.need)));
-            if (room.count == 0) {
-                return ExpectedStart.unknown(ReasonCode.NO_NODE_FITS.reason());
-            } else if (job.omission == null && enough(job, part, room).isEmpty()) {
-                return ExpectedStart.unknown(ReasonCode.GANG_FITS_NOWHERE.reason());
+    /** A gang has the gravest reason of any group. Another job has the mildest, and none if a group has none. */
+    private @Nullable ExpectedStart ofGroups(QueueEntry entry, boolean isAtRest) {
+        Job job = entry.job;
+        List<ExpectedStart> ofGroups = new ArrayList<>();
+        Map<AccountId, Usage> needs = new LinkedHashMap<>();
+        for (WaitingGroup waiting : entry.groups()) {
+            int count = job.isGang() ? waiting.count() : 1;
+            List<@Nullable ExpectedStart> reasons = new ArrayList<>();
+            reasons.add(lasting.ofNodes(job, waiting.group(), count));
+            // Only a node tells the speed of cores and the models of devices. A guess must keep no job out of a play.
+            Node sample = isAtRest ? lasting.sampleNode(job, waiting.group()) : null;
+            if (!job.isGang()) {
+                needs.clear();
             }
-            for (ForecastAccount account : part.charges.keySet()) {
-                if (!account.admits(needOf(job, part, account), Usage.NONE)) {
-                    ReasonCode code = account.id.isLimit() ? ReasonCode.EXCEEDS_LIMIT : ReasonCode.EXCEEDS_QUOTA;
-                    return ExpectedStart.unknown(code.with(account.id.name()));
-                }
-            }
-            return null;
-        });
-    }
-
-    /** For a job that still waits when all work with a time limit has ended; {@code binding} holds against it. */
-    ExpectedStart afterLastEnd(ForecastJob job, List<ForecastReservations.Holder> binding, long nowMs) {
-        Job spec = job.entry.job;
-        if (view.config().preemption().isAllowedFor(spec.type())
-                && fleet.lowestPriority() <= PreemptionSearch.victimPriorityMax(spec.priority())) {
-            return dependsOn("what it can preempt");
-        }
-        ExpectedStart reason = ofParts(job, part -> afterLastEnd(job, part, binding, nowMs));
-        return reason == null
-                ? dependsOn("how its allocations fit beside each other, and beside earlier jobs")
-                : reason;
-    }
-
-    private @Nullable ExpectedStart afterLastEnd(
-            ForecastJob job, Part part, List<ForecastReservations.Holder> binding, long nowMs) {
-        Room room = roomAfterLastEnd.computeIfAbsent(
-                part.shape, shape -> Room.of(fleet.openings(shape.need, Map.of(), null, ForecastFleet.MANY, nowMs)));
-        List<Opening> needed = enough(job, part, room);
-        if (needed.isEmpty()) {
-            return SERVICES;
-        }
-        JobKey obstacle = needed.get(needed.size() - 1).ended();
-        for (ForecastAccount account : part.charges.keySet()) {
-            long startMs = account.startMs(needOf(job, part, account), Usage.NONE, nowMs);
-            if (startMs == Ending.NEVER) {
-                return SERVICES;
-            }
-            obstacle = obstacle == null && startMs > nowMs ? account.untimed() : obstacle;
-        }
-        for (int i = 0; obstacle == null && i < binding.size(); i++) {
-            obstacle = binding.get(i).plan().obstacleTo(part);
-        }
-        return obstacle == null ? null : ExpectedStart.behind(obstacle);
-    }
-
-    /** The earliest openings with which the part can start; empty if there are too few. */
-    private List<Opening> enough(ForecastJob job, Part part, Room room) {
-        int count = part.neededCount();
-        if (room.count < count) {
-            return List.of();
-        }
-        fleet.countSteps(job.hasTopology() ? room.openings.size() : Math.min(count, room.openings.size()) / 4);
-        return job.choices(room.openings).stream()
-                .map(choice -> ForecastJob.first(count, choice))
-                .filter(first -> ForecastJob.countOf(first) == count)
-                .min(Comparator.comparingLong(
-                        first -> first.get(first.size() - 1).timeMs()))
-                .orElse(List.of());
-    }
-
-    /** What has to be free in the account for the part to start. */
-    private static Usage needOf(ForecastJob job, Part part, ForecastAccount account) {
-        return (job.isGang() ? job.parts : List.of(part))
-                .stream()
-                        .map(each ->
-                                each.charges.getOrDefault(account, Usage.NONE).times(each.neededCount()))
-                        .reduce(Usage.NONE, Usage::plus);
-    }
-
-    /** A gang has the gravest reason of any part. Another job has the mildest, and none if a part has none. */
-    private static @Nullable ExpectedStart ofParts(ForecastJob job, Function<Part, @Nullable ExpectedStart> reasonOf) {
-        List<ExpectedStart> reasons = new ArrayList<>();
-        for (Part part : job.parts) {
-            ExpectedStart reason = reasonOf.apply(part);
-            if (reason != null) {
-                reasons.add(reason);
+            AccountReport.partsOf(job, waiting.group(), sample, view).forEach((account, each) -> {
+                Usage need = needs.merge(account, each.times(count), Usage::plus);
+                reasons.add(lasting.ofAccount(account, need));
+            });
+            ExpectedStart gravest =
+                    reasons.stream().filter(Objects::nonNull).max(MILDEST_FIRST).orElse(null);
+            if (gravest != null) {
+                ofGroups.add(gravest);
             } else if (!job.isGang()) {
                 return null;
             }
         }
-        reasons.sort(Comparator.comparing(reason -> reason.obstacle().isEmpty()));
-        return reasons.isEmpty() ? null : reasons.get(job.isGang() ? reasons.size() - 1 : 0);
+        return (job.isGang()
+                        ? ofGroups.stream().max(MILDEST_FIRST)
+                        : ofGroups.stream().min(MILDEST_FIRST))
+                .orElse(null);
+    }
+
+    /** A job that has room waits for what the holder of that room waits for. */
+    private @Nullable ExpectedStart behindHolder(QueueEntry entry, Claims claims) {
+        Set<JobKey> holders = new TreeSet<>();
+        for (WaitingGroup waiting : entry.groups()) {
+            lasting.forEachWithRoom(entry.job, waiting.group(), claims.endOrdinal(), ordinal -> {
+                NodeClaim claim = claims.on(ordinal);
+                if (claim != null) {
+                    claim.reservations()
+                            .forEach(held -> holders.add(held.precedence().job()));
+                }
+            });
+            for (AccountId account : AccountReport.partsOf(entry.job, waiting.group(), null, view)
+                    .keySet()) {
+                claims.ofAccounts().stream()
+                        .filter(claim -> claim.quota().equals(account.claimName()))
+                        .forEach(claim -> holders.add(claim.precedence().job()));
+            }
+        }
+        return holders.stream()
+                .map(holder -> atRest(holder, claims))
+                .filter(reason -> reason.obstacle().isPresent())
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -14,6 +14,7 @@ import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.KeptTimeLimits;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,8 +26,6 @@ final class QueueEntry {
     final Job job;
     /** Its blocked evaluation; null for a job that is only planned. */
     final @Nullable Evaluation blocked;
-    /** Log time since which it waits. */
-    final long sinceMs;
 
     private final StateView view;
     private final QueuePosition byAge;
@@ -47,7 +46,7 @@ final class QueueEntry {
         blocked = isPlanned ? null : waiting;
         Blockage.Since since =
                 waiting == null ? Blockage.Since.UNKNOWN : waiting.blockage().since();
-        sinceMs = since.evalId() == 0 ? view.logTimeMs() : since.logTimeMs();
+        long sinceMs = since.evalId() == 0 ? view.logTimeMs() : since.logTimeMs();
         long firstEvalId = waiting == null
                 ? Long.MAX_VALUE
                 : QueuePosition.of(waiting, view).firstEvalId();
@@ -60,12 +59,16 @@ final class QueueEntry {
         byAgeFromMs = sinceMs + order.smallFirstMs();
     }
 
-    JobKey key() {
-        return job.key();
+    /** The newest blocked evaluation of the job; an older one is about to be canceled. */
+    static @Nullable Evaluation blockedOf(JobKey job, StateView view) {
+        return view.evaluationsOfJob(job).stream()
+                .filter(row -> row.status() == Evaluation.Status.BLOCKED)
+                .max(Comparator.comparingLong(Evaluation::id))
+                .orElse(null);
     }
 
-    int priority() {
-        return byAge.priority();
+    JobKey key() {
+        return job.key();
     }
 
     String pool() {
@@ -79,11 +82,6 @@ final class QueueEntry {
 
     QueuePosition positionAt(long nowMs) {
         return nowMs < byAgeFromMs ? bySize : byAge;
-    }
-
-    /** The log time from which its size no longer counts. */
-    long byAgeFromMs() {
-        return byAgeFromMs;
     }
 
     /** In the order of the job. */

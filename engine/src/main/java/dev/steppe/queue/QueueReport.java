@@ -9,7 +9,6 @@ import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.feasible.Domains;
-import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -46,12 +45,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Describes the queue for people, from a view. The cost grows with the number of open evaluations, and with expected
- * starts also with that of live allocations. Any thread.
- */
+/** Describes the queue for people, from a view. The cost grows with the number of open evaluations. Any thread. */
 public final class QueueReport {
     private static final String TURN = "its turn";
     private static final String ATTEMPT = "another attempt";
@@ -70,24 +67,25 @@ public final class QueueReport {
     private final QueueOrder order;
     private final AccountReport accounts;
 
-    /**
-     * What a forecast needs besides the view.
-     *
-     * @param checks those of the planners
-     * @param nowMs the present log time; that of a view stands still while nothing is written
-     */
-    public record Forecasting(PluginChecks checks, long nowMs) {
-        /** With the installed checks, at the time of the view. */
-        public static Forecasting in(StateView view) {
-            return new Forecasting(PluginChecks.installed(), view.logTimeMs());
-        }
+    /** Finds the expected starts of a report. */
+    public interface Forecaster {
+        /** The present log time; that of a view stands still while nothing is written. */
+        long nowMs();
+
+        /**
+         * Returns the expected start of each job.
+         *
+         * @param jobs those that compete for capacity, with the first of each node pool first
+         * @param wanted the only job whose start will be read; null = all
+         */
+        Function<JobKey, ExpectedStart> startsOf(List<JobKey> jobs, @Nullable JobKey wanted);
     }
 
     private record Placed(QueueEntry entry, Place place) {}
 
-    private QueueReport(StateView view, @Nullable QueueView leaders, @Nullable Forecasting forecasting) {
+    private QueueReport(StateView view, @Nullable QueueView leaders, @Nullable Forecaster forecaster) {
         this.view = view;
-        nowMs = forecasting == null ? view.logTimeMs() : forecasting.nowMs();
+        nowMs = forecaster == null ? view.logTimeMs() : forecaster.nowMs();
         settings = QueueSettings.of(view);
         order = QueueOrder.of(settings.policy(), view);
         accounts = new AccountReport(view, leaders == null ? null : leaders.claims(), nowMs);
@@ -98,11 +96,11 @@ public final class QueueReport {
         return of(view, leaders, null);
     }
 
-    /** The same with expected starts, unless {@code forecasting} is null. */
-    public static QueueStatus of(StateView view, @Nullable QueueView leaders, @Nullable Forecasting forecasting) {
-        QueueReport report = new QueueReport(view, leaders, forecasting);
+    /** The same with expected starts, unless {@code forecaster} is null. */
+    public static QueueStatus of(StateView view, @Nullable QueueView leaders, @Nullable Forecaster forecaster) {
+        QueueReport report = new QueueReport(view, leaders, forecaster);
         SortedMap<String, List<Placed>> byPool = report.byPool(report.entries());
-        StartForecast forecast = report.forecast(byPool, forecasting, null);
+        Function<JobKey, ExpectedStart> forecast = report.forecast(byPool, forecaster, null);
         Map<JobKey, Reserved> reserved = reservedIn(leaders);
         List<WaitingJob> jobs = new ArrayList<>();
         List<QueueStatus.Demand> demand = new ArrayList<>();
@@ -118,22 +116,22 @@ public final class QueueReport {
         return ofJob(job, view, leaders, null);
     }
 
-    /** The same with its expected start, unless {@code forecasting} is null. */
+    /** The same with its expected start, unless {@code forecaster} is null. */
     public static Optional<WaitingJob> ofJob(
-            JobKey job, StateView view, @Nullable QueueView leaders, @Nullable Forecasting forecasting) {
-        if (blockedOf(job, view) == null) {
+            JobKey job, StateView view, @Nullable QueueView leaders, @Nullable Forecaster forecaster) {
+        if (QueueEntry.blockedOf(job, view) == null) {
             return Optional.empty();
         }
-        QueueReport report = new QueueReport(view, leaders, forecasting);
+        QueueReport report = new QueueReport(view, leaders, forecaster);
         SortedMap<String, List<Placed>> byPool = report.byPool(report.entries());
         return find(job, byPool)
-                .map(placed -> report.describe(placed, reservedIn(leaders), report.forecast(byPool, forecasting, job)));
+                .map(placed -> report.describe(placed, reservedIn(leaders), report.forecast(byPool, forecaster, job)));
     }
 
     /** The place that {@code job} has in the queue, or would get if it began to wait now. */
     public static Place placeOf(Job job, StateView view) {
         QueueReport report = new QueueReport(view, null, null);
-        QueueEntry planned = new QueueEntry(job, blockedOf(job.key(), view), true, report.order, view);
+        QueueEntry planned = new QueueEntry(job, QueueEntry.blockedOf(job.key(), view), true, report.order, view);
         List<QueueEntry> entries = report.entries();
         entries.removeIf(entry -> entry.key().equals(job.key()));
         entries.add(planned);
@@ -142,12 +140,12 @@ public final class QueueReport {
 
     /** The position from which {@code job} competes for these claims if it is submitted now. */
     public static QueuePosition positionOf(Job job, StateView view, Claims claims) {
-        return positionOf(job, job.priority(), blockedOf(job.key(), view), view, claims);
+        return positionOf(job, job.priority(), QueueEntry.blockedOf(job.key(), view), view, claims);
     }
 
     /** The same for a stored job. If it waits, it does so with the priority of its evaluation. */
     public static QueuePosition positionOfStored(JobVersion job, StateView view, Claims claims) {
-        Evaluation row = blockedOf(job.key(), view);
+        Evaluation row = QueueEntry.blockedOf(job.key(), view);
         int priority = row == null ? job.spec().priority() : QueuePosition.priorityOf(row, job);
         return positionOf(job.spec(), priority, row, view, claims);
     }
@@ -162,19 +160,12 @@ public final class QueueReport {
         return claims.positionOf(new QueuePosition(priority, firstEvalId), job, sinceMs);
     }
 
-    /** The newest blocked evaluation of the job; an older one is about to be canceled. */
-    private static @Nullable Evaluation blockedOf(JobKey job, StateView view) {
-        return view.evaluationsOfJob(job).stream()
-                .filter(row -> row.status() == Evaluation.Status.BLOCKED)
-                .max(Comparator.comparingLong(Evaluation::id))
-                .orElse(null);
-    }
-
     /** A job that awaits its start time is not in the queue yet, like one that awaits the delay of a retry. */
     private List<QueueEntry> entries() {
         List<QueueEntry> entries = new ArrayList<>();
         view.forEachOpenEvaluation(row -> {
-            Evaluation newest = row.status() == Evaluation.Status.BLOCKED ? blockedOf(row.job(), view) : null;
+            Evaluation newest =
+                    row.status() == Evaluation.Status.BLOCKED ? QueueEntry.blockedOf(row.job(), view) : null;
             JobVersion job = newest != null && newest.id() == row.id() ? view.job(row.job()) : null;
             if (job != null && !job.stopped() && !KeptTimeLimits.isOnlyWaitOf(row)) {
                 entries.add(new QueueEntry(job.spec(), row, false, order, view));
@@ -218,27 +209,31 @@ public final class QueueReport {
                 .findFirst();
     }
 
-    private @Nullable StartForecast forecast(
-            SortedMap<String, List<Placed>> byPool, @Nullable Forecasting forecasting, @Nullable JobKey wanted) {
-        if (forecasting == null || byPool.isEmpty()) {
+    /** Null without a forecaster. */
+    private @Nullable Function<JobKey, ExpectedStart> forecast(
+            SortedMap<String, List<Placed>> byPool, @Nullable Forecaster forecaster, @Nullable JobKey wanted) {
+        if (forecaster == null) {
             return null;
         }
-        List<QueueEntry> headsFirst = byPool.values().stream()
+        List<JobKey> headsFirst = byPool.values().stream()
                 .flatMap(List::stream)
+                .filter(placed -> NoStartReasons.withoutForecast(placed.entry, view) == null)
                 .sorted(Comparator.comparingInt(placed -> placed.place.number()))
-                .map(Placed::entry)
+                .map(placed -> placed.entry.key())
                 .toList();
-        StartForecast forecast = new StartForecast(view, forecasting.checks(), nowMs);
-        forecast.play(headsFirst, wanted);
-        return forecast;
+        return headsFirst.isEmpty() ? _ -> ExpectedStart.NOT_COMPUTED : forecaster.startsOf(headsFirst, wanted);
     }
 
-    private WaitingJob describe(Placed placed, Map<JobKey, Reserved> allReserved, @Nullable StartForecast forecast) {
+    private WaitingJob describe(
+            Placed placed, Map<JobKey, Reserved> allReserved, @Nullable Function<JobKey, ExpectedStart> forecast) {
         QueueEntry entry = placed.entry;
         Evaluation row = Objects.requireNonNull(entry.blocked);
         Blockage.Since since = row.blockage().since();
         Reserved reserved = allReserved.getOrDefault(row.job(), Reserved.NONE);
-        ExpectedStart start = forecast == null ? ExpectedStart.NOT_COMPUTED : forecast.startOf(entry);
+        ExpectedStart start = forecast == null
+                ? ExpectedStart.NOT_COMPUTED
+                : Objects.requireNonNullElseGet(
+                        NoStartReasons.withoutForecast(entry, view), () -> forecast.apply(entry.key()));
         // A reservation is a planner's own plan, so it also covers what the forecast leaves out.
         boolean isOnlyReserved = forecast != null && start.time().isEmpty() && reserved.startMs() != 0;
         return new WaitingJob(

@@ -11,7 +11,7 @@ import dev.steppe.state.proposal.ProposedState;
  *
  * <p>Called by several planners concurrently, each with its own arguments. The result must depend on the arguments
  * alone: no clock, randomness or state. It is computed for every node that fits, so it should be cheap. The state may
- * contain entries that are never committed.
+ * contain entries that are never committed. Dry runs and forecasts call it too, on the thread of their request.
  *
  * <p>If a scorer throws, the allocations of the job are not placed and are retried after a while; the reason shown to
  * operators names the scorer and the exception.

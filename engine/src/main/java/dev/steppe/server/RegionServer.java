@@ -26,6 +26,8 @@ import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.retention.Retention;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
 import dev.steppe.queue.JobStateReport;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
@@ -86,6 +88,7 @@ public final class RegionServer implements AutoCloseable {
     private final ServerConfig.Work work;
     private final ServerTuning tuning;
     private final PluginChecks checks;
+    private final Forecasts forecasts;
     private final int plannerCount;
     private final int maxLevel;
     private final int entryMaxBytes;
@@ -129,6 +132,8 @@ public final class RegionServer implements AutoCloseable {
         plannerCount = config.plannerCount();
         maxLevel = config.maxLevel();
         entryMaxBytes = config.raft().maxEntryBytes();
+        PlannerConfig planning = PlannerConfig.DEFAULT.withEntryBytes(entryMaxBytes);
+        forecasts = new Forecasts(() -> new Planner(planning, ServerWiring.scorers(tuning.environment()), checks));
     }
 
     /**
@@ -275,13 +280,17 @@ public final class RegionServer implements AutoCloseable {
         return parts;
     }
 
-    /** The jobs that wait for capacity in the newest state, read on the calling thread. Any thread. */
+    /**
+     * The jobs that wait for capacity in the newest state, read on the calling thread. Blocks while another thread
+     * makes a forecast. Any thread.
+     */
     public QueueStatus queue() {
         return queueIn(view());
     }
 
     QueueStatus queueIn(StateView view) {
-        return QueueReport.of(view, queueView(), forecasting(view));
+        QueueView leaders = queueView();
+        return QueueReport.of(view, leaders, forecaster(view, leaders));
     }
 
     /** {@link #queue()} without the work of expected starts. Any thread. */
@@ -293,7 +302,8 @@ public final class RegionServer implements AutoCloseable {
     /** One job of {@link #queue()}, for less work; empty if it does not wait. Any thread. */
     public Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
         StateView view = view();
-        return QueueReport.ofJob(job, view, queueView(), forecasting(view));
+        QueueView leaders = queueView();
+        return QueueReport.ofJob(job, view, leaders, forecaster(view, leaders));
     }
 
     /** What the job waits for in {@code view}; null if it does not exist. Any thread. */
@@ -302,9 +312,9 @@ public final class RegionServer implements AutoCloseable {
         return JobStateReport.of(job, view, checks, queueView());
     }
 
-    private QueueReport.Forecasting forecasting(StateView view) {
+    private QueueReport.Forecaster forecaster(StateView view, @Nullable QueueView leaders) {
         long nowMs = parts.raft().logTimeMs() + view.shift().logTimeMs();
-        return new QueueReport.Forecasting(checks, Math.max(view.logTimeMs(), nowMs));
+        return forecasts.of(view, leaders, Math.max(view.logTimeMs(), nowMs));
     }
 
     @Nullable

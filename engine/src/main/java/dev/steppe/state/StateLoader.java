@@ -18,9 +18,14 @@ import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.NodeClass;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,22 +41,8 @@ public final class StateLoader {
     /** The same state with ordinals without gaps, as after a restore from a snapshot. Costs O(rows). */
     static StateLoader of(StateView view) {
         StateContent from = view.content();
-        StateLoader loader = new StateLoader();
-        loader.putLevel(view.level());
-        SchedulerConfig config = from.config();
-        if (config != null) {
-            loader.putConfig(config);
-        }
-        loader.putPast(from.past());
+        StateLoader loader = ofSettingsAndNodes(view);
         loader.putShift(view.shift());
-        from.pools().forEach(loader::putPool);
-        from.volumes().forEach(loader::putVolume);
-        for (int i = 0; i < from.nodeClassCount(); i++) {
-            loader.putNodeClass(from.nodeClassAt(i));
-        }
-        for (int i = 0; i < from.nodeCount(); i++) {
-            loader.putNode(from.nodeAt(i), from.classOfNode(i));
-        }
         view.forEachJobRow(job -> loader.putJob(job.key(), job.versions(), job.staged(), job.lastLaunchMs()));
         view.allocations().forEachOrdinal(ordinal -> loader.putAllocation(from.allocationAt(ordinal)));
         view.forEachInTaskStateColumn(loader::putTaskStates);
@@ -62,6 +53,72 @@ public final class StateLoader {
         loader.putKeyValuesIndex(view.keyValuesIndex());
         loader.putTimeline(view.timeline());
         loader.putTableIndexes(view.tableIndexes());
+        return loader;
+    }
+
+    /** See {@link StateStore#ofWorkUnderWay}. */
+    static StateLoader ofWorkUnderWay(StateView view, Predicate<Evaluation> isKept) {
+        BitSet jobs = new BitSet();
+        Consumer<AllocationCursor> keepJob = row -> jobs.set(view.jobOrdinal(row.job()));
+        view.forEachLiveAllocation(keepJob);
+        view.forEachShuttingDown(rows -> {
+            while (rows.next()) {
+                keepJob.accept(rows);
+            }
+        });
+        List<Evaluation> evaluations = new ArrayList<>();
+        view.forEachOpenEvaluation(row -> {
+            if (isKept.test(row)) {
+                evaluations.add(row);
+                jobs.set(view.jobOrdinal(row.job()));
+            }
+        });
+        StateLoader loader = ofSettingsAndNodes(view);
+        BitSet allocations = new BitSet();
+        BitSet deployments = new BitSet();
+        jobs.stream().mapToObj(view::jobAt).forEach(job -> {
+            loader.putJob(job.key(), job.versions(), job.staged(), job.lastLaunchMs());
+            addAll(job.allocations(), allocations);
+            addAll(job.deployments(), deployments);
+        });
+        allocations.stream().mapToObj(view::allocationAt).forEach(row -> {
+            loader.putAllocation(row);
+            Fields fields = view.allocationFields(row.id());
+            if (!fields.isEmpty()) {
+                loader.putAllocationFields(row.id(), fields);
+            }
+        });
+        evaluations.forEach(loader::putEvaluation);
+        deployments.stream().mapToObj(view.deployments()::at).forEach(loader::putDeployment);
+        loader.tx.shareKeyValuesWith(view);
+        loader.putTimeline(view.timeline().copy());
+        loader.putTableIndexes(view.tableIndexes());
+        return loader;
+    }
+
+    private static void addAll(OrdinalRun run, BitSet ordinals) {
+        for (int place = 0; place < run.rowCount(); place++) {
+            ordinals.set(run.at(place));
+        }
+    }
+
+    private static StateLoader ofSettingsAndNodes(StateView view) {
+        StateContent from = view.content();
+        StateLoader loader = new StateLoader();
+        loader.putLevel(view.level());
+        SchedulerConfig config = from.config();
+        if (config != null) {
+            loader.putConfig(config);
+        }
+        loader.putPast(from.past());
+        from.pools().forEach(loader::putPool);
+        from.volumes().forEach(loader::putVolume);
+        for (int i = 0; i < from.nodeClassCount(); i++) {
+            loader.putNodeClass(from.nodeClassAt(i));
+        }
+        for (int i = 0; i < from.nodeCount(); i++) {
+            loader.putNode(from.nodeAt(i), from.classOfNode(i));
+        }
         return loader;
     }
 

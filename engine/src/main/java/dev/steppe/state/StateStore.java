@@ -2,9 +2,11 @@ package dev.steppe.state;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.time.Epoch;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
+import java.util.function.Predicate;
 
 /**
  * The state of one region: the running transaction and the last committed view. Owned by the apply agent; any thread
@@ -17,6 +19,8 @@ public final class StateStore {
     private StateTx tx = new StateTx();
     private Timeline timeline = Timeline.NONE;
     private StateView view;
+    /** Dropping marks costs O(rows) for each hour of log time, of which a play may have thousands. */
+    private boolean keepsAllMarks;
 
     /** An empty state at the newest level. */
     public StateStore() {
@@ -44,6 +48,19 @@ public final class StateStore {
         return store;
     }
 
+    /**
+     * A state in which any one thread can play out what may follow {@code view}, and which writes to nothing that the
+     * view shares. It has the settings, nodes and key-values, the open evaluations that {@code isKept} accepts, and the
+     * jobs that have such an evaluation or an allocation on a node. Its indexes and times are those of the view,
+     * without a shift. The cost follows these rows, and not the ended jobs or the key-values.
+     */
+    public static StateStore ofWorkUnderWay(StateView view, Predicate<Evaluation> isKept) {
+        StateStore store = ofEmptyLog();
+        store.become(StateLoader.ofWorkUnderWay(view, isKept), view.index(), view.logTimeMs());
+        store.keepsAllMarks = true;
+        return store;
+    }
+
     /** The running transaction; there is always one. */
     public StateTx tx() {
         return tx;
@@ -61,7 +78,7 @@ public final class StateStore {
 
     /** Records the time of an entry that was applied. Costs O(rows) once an hour. */
     public void recordTime(long index, long logTimeMs) {
-        timeline = TimelineRecorder.withEntry(timeline, tx, index, logTimeMs);
+        timeline = TimelineRecorder.withEntry(timeline, keepsAllMarks ? null : tx, index, logTimeMs);
     }
 
     /** Later entries are applied with {@code shift}. */

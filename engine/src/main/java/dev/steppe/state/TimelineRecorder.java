@@ -12,6 +12,7 @@ import dev.steppe.state.table.EvaluationRow;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Continues the {@link Timeline} of a state as entries are applied, and keeps it no longer than the rows need. */
 final class TimelineRecorder {
@@ -22,8 +23,8 @@ final class TimelineRecorder {
 
     private TimelineRecorder() {}
 
-    /** The timeline with entry {@code index}. Allocates only for a new mark. */
-    static Timeline withEntry(Timeline timeline, StateReads state, long index, long logTimeMs) {
+    /** The timeline with entry {@code index}. Allocates only for a new mark. Without a state, no mark is dropped. */
+    static Timeline withEntry(Timeline timeline, @Nullable StateReads state, long index, long logTimeMs) {
         Epoch epoch = timeline.current();
         if (epoch == null) {
             return timeline;
@@ -34,7 +35,7 @@ final class TimelineRecorder {
             return timeline;
         }
         boolean isPruned = wallMs / PRUNE_EVERY_MS != lastMs / PRUNE_EVERY_MS && timeline.markCount() > PRUNE_MIN_COUNT;
-        return (isPruned ? pruned(timeline, state) : timeline).withMark(index, wallMs);
+        return (isPruned && state != null ? pruned(timeline, state) : timeline).withMark(index, wallMs);
     }
 
     private static Timeline pruned(Timeline timeline, StateReads state) {

@@ -17,12 +17,17 @@ import dev.steppe.model.job.Topology;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.ExpectedStart;
 import dev.steppe.model.placement.ExpectedStart.Reason;
+import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.rank.Scorer;
+import dev.steppe.rank.Wish;
+import dev.steppe.state.proposal.ProposedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,12 +40,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -356,21 +361,132 @@ final class ExpectedStartTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"distinct_hosts, 1, true", "distinct_hosts, 2, false", "distinct_property, 1, false"})
-    void foretellsNoStartThatDependsOnTheNodesOfOtherGroupsOrTheirValues(
-            String operator, int groupCount, boolean isKnown) {
+    @ValueSource(strings = {"distinct_hosts", "distinct_property"})
+    void foretellsAStartThatDependsOnTheNodesOfOtherGroupsOrTheirValues(String operator) {
         nodes(2);
-        submit(job("a", 2, WHOLE_NODE, 10));
-        Job next = job("next", 1, WHOLE_NODE, 10);
+        submit(job("a", 1, WHOLE_NODE, 5), job("b", 1, WHOLE_NODE, 10));
+        Job next = gang("next", 1, SMALL, 10);
         TaskGroup group = next.groups().get(0);
         Constraint distinct = operator.equals("distinct_hosts")
                 ? new Constraint("", operator, "true")
                 : new Constraint("${node.unique.id}", operator, "1");
 
-        submit(next.withGroups(List.of(group, group.withName("other")).subList(0, groupCount))
-                .withConstraints(List.of(distinct)));
+        submit(next.withGroups(List.of(group, group.withName("other"))).withConstraints(List.of(distinct)));
 
-        assertEquals(isKnown, startOf("next").time().isPresent(), startOf("next")::toString);
+        assertEquals(Map.of("next", 10L), comeTrue());
+    }
+
+    @Test
+    void letsAJobCompeteOnceItsDependencyHasEnded() {
+        nodes(1);
+        submit(job("a", 1, WHOLE_NODE, 10), job("after", 1, WHOLE_NODE, 30).afterSuccessOf("a"));
+        submit(job("last", 1, WHOLE_NODE, 10));
+
+        assertEquals(Map.of("last", 40L), expectedMinutes());
+        assertEquals(Optional.of(Reason.AWAITS_JOB), startOf("after").reason());
+    }
+
+    @Test
+    void foretellsThatAGangEvictsWorkWithoutALimitOnceItsPeerHasEnded() {
+        manual.allowPreemption();
+        nodes(2);
+        submit(job("peer", 1, WHOLE_NODE, 20).withPriority(90), ManualEngine.batch("endless", 1, WHOLE_NODE));
+        submit(gang("gang", 2, WHOLE_NODE, 30).withPriority(90));
+
+        assertEquals(Map.of("gang", 20L), expectedMinutes());
+    }
+
+    @Test
+    void describesAGangWithAQuotaThatWaitsBesideItsOwnMembers() {
+        nodes(2);
+        manual.must(engine.putQuota("team", QuotaLimit.of(QuotaLimit.UNLIMITED, 8_000)));
+        manual.must(engine.assignQuota("team", "team"));
+        submit(in("team", gang("gang", 1, WHOLE_NODE, 60)), job("other", 1, WHOLE_NODE, 10));
+
+        submit(in("team", gang("gang", 2, WHOLE_NODE, 60)));
+
+        assertEquals(List.of("gang"), order());
+    }
+
+    @Test
+    void plansWithTheScorersOfTheEmbedderAndOnlyOnceForAView() {
+        int[] callCount = {0};
+        Scorer second = scorer(node -> {
+            callCount[0]++;
+            return node.equals("n1") ? 1_000_000 : -1_000_000;
+        });
+        try (ManualEngine scored =
+                new ManualEngine(EngineConfig.builder().inMemory().scorer(second))) {
+            scored.register(ManualEngine.node("n0"), ManualEngine.node("n1").withMeta("big", "yes"));
+            scored.must(scored.engine.setReservation(ReservationConfig.OFF));
+            scored.must(scored.engine.putLimit("seats", 1));
+            Task seat = WHOLE_NODE.withLimit("seats", 1);
+            scored.submit(gang("a", 2, WHOLE_NODE, 10));
+            scored.register(ManualEngine.node("n2"));
+            scored.submit(job("b", 1, seat, 20), job("any", 1, WHOLE_NODE, 30));
+            scored.submit(job("big", 1, seat, 10).withConstraints(List.of(new Constraint("${meta.big}", "=", "yes"))));
+            scored.pass(10_000); // A new leader writes entries of its own.
+            QueueStatus first = scored.engine.queue();
+            assertEquals(
+                    Optional.of(scored.now().plusSeconds(40 * 60 - 10)),
+                    first.jobs().get(1).expectedStart().time());
+            callCount[0] = 0;
+
+            scored.pass(2_000);
+            assertEquals(first.jobs(), scored.engine.queue().jobs());
+            assertEquals(0, callCount[0]);
+
+            scored.pass(Duration.ofMinutes(15).toMillis()); // The gang is overdue.
+            assertEquals(
+                    Optional.of(scored.now().plus(Duration.ofMinutes(30))),
+                    scored.engine.queue().jobs().get(1).expectedStart().time());
+        }
+    }
+
+    @Test
+    void foretellsTheOtherJobsIfAScorerThrowsForOne() {
+        Scorer throwing = new Scorer() {
+            @Override
+            public String name() {
+                return "throwing";
+            }
+
+            @Override
+            public int score(Wish request, NodeRow node, ProposedState proposal) {
+                if (request.group().policies().maxRunDurationMs() == 60_000) {
+                    throw new IllegalStateException("no score");
+                }
+                return ABSENT;
+            }
+        };
+        try (ManualEngine scored =
+                new ManualEngine(EngineConfig.builder().inMemory().scorer(throwing))) {
+            scored.register(ManualEngine.node("n"));
+            scored.submit(job("a", 1, WHOLE_NODE, 10), job("bad", 1, WHOLE_NODE, 1), job("good", 1, WHOLE_NODE, 10));
+
+            List<WaitingJob> waiting = scored.engine.queue().jobs();
+
+            assertEquals(
+                    Optional.of(Reason.NOT_FORECAST),
+                    waiting.get(0).expectedStart().reason());
+            assertEquals(
+                    Optional.of(scored.now().plusSeconds(600)),
+                    waiting.get(1).expectedStart().time());
+        }
+    }
+
+    private static Scorer scorer(ToIntFunction<String> scoreOfNode) {
+        return new Scorer() {
+            @Override
+            public String name() {
+                return "by-node";
+            }
+
+            @Override
+            public int score(Wish request, NodeRow node, ProposedState proposal) {
+                return scoreOfNode.applyAsInt(node.node().id());
+            }
+        };
     }
 
     @Test

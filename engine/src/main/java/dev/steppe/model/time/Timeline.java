@@ -1,5 +1,6 @@
 package dev.steppe.model.time;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -152,6 +153,13 @@ public final class Timeline {
         indexes[markCount] = index;
         timesMs[markCount] = wallMs;
         return new Timeline(epochs, indexes, timesMs, markCount + 1);
+    }
+
+    /** An equal timeline with arrays of its own, to which another thread may add marks. */
+    @Internal
+    public Timeline copy() {
+        return new Timeline(
+                epochs, Arrays.copyOf(markIndexes, markCount), Arrays.copyOf(markTimesMs, markCount), markCount);
     }
 
     /**

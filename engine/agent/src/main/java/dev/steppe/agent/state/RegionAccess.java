@@ -106,10 +106,9 @@ public interface RegionAccess {
         throw new IllegalStateException("only a server plans moves");
     }
 
-    /** The jobs that wait for capacity; reads all of them on the calling thread. */
+    /** The jobs that wait for capacity; reads all of them on the calling thread. Only a server makes a forecast. */
     default QueueStatus queue() {
-        StateView view = view();
-        return QueueReport.of(view, null, QueueReport.Forecasting.in(view));
+        return queueWithoutStarts();
     }
 
     /** {@link #queue()} without the work of expected starts. */
@@ -119,8 +118,7 @@ public interface RegionAccess {
 
     /** One job of {@link #queue()}, for less work; empty if it does not wait. */
     default Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
-        StateView view = view();
-        return QueueReport.ofJob(job, view, null, QueueReport.Forecasting.in(view));
+        return QueueReport.ofJob(job, view(), null);
     }
 
     /** What the job waits for in {@code view}; null if it does not exist. */

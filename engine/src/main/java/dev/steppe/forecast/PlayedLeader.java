@@ -1,0 +1,254 @@
+package dev.steppe.forecast;
+
+import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.Claims;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.CommitPlans.Numbered;
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.leader.broker.BrokerConfig;
+import dev.steppe.leader.broker.BrokerOutput;
+import dev.steppe.leader.broker.EvalBroker;
+import dev.steppe.leader.broker.Lease;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Waiting;
+import dev.steppe.planner.EvaluationRun;
+import dev.steppe.planner.EvaluationRun.PlanOutcome;
+import dev.steppe.planner.EvaluationRun.Step;
+import dev.steppe.planner.Planner;
+import dev.steppe.queue.QueueView;
+import dev.steppe.state.StateView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The broker and one planner of a leader on a {@link PlayedState}. It decides nothing: it passes on what the agents of
+ * a server pass on, in the same order. In each {@link #cycle} the queue grants, the planner plans all leases on one
+ * view, and their plans share an entry. Owned by a {@link StartForecast}.
+ */
+final class PlayedLeader {
+    /** As many as a planner agent holds. */
+    private static final int LEASES_MAX = 256;
+
+    // What these cost in steps, besides the nodes and allocations that are read for them.
+    private static final int CYCLE_STEPS = 100;
+    private static final int ATTEMPT_STEPS = 200;
+    private static final int ROW_STEPS = 50;
+    /** Publishing and following the claims touches a reference for every node. */
+    private static final int NODES_PER_STEP = 64;
+
+    private final PlayedState state;
+    private final Planner planner;
+    private final Listener listener;
+    private final EvalBroker broker;
+    /** The leases that are to be planned, in this order. */
+    private final ArrayDeque<Work> leased = new ArrayDeque<>();
+    /** The leases whose end the broker has not heard of yet. */
+    private final List<Runnable> responses = new ArrayList<>();
+    /** The commands of the broker. */
+    private final List<Conclusion> conclusions = new ArrayList<>();
+
+    private @Nullable QueueView shown;
+    private long nowMs;
+    private long firstEventMs = Long.MAX_VALUE;
+    private long lastSequence;
+    private long stepCount;
+
+    /** Learns what becomes of jobs. */
+    interface Listener {
+        /** An allocation of the job was placed at this log time. */
+        void onStart(JobKey job, long timeMs);
+
+        /** Planning the job has thrown an exception. That evaluation plays no more. */
+        void onFault(JobKey job);
+    }
+
+    private static final class Work {
+        private final Lease lease;
+        private final EvaluationRun run;
+        private @Nullable Plan plan;
+        private Claims claims = Claims.NONE;
+        private boolean hasPlaced;
+
+        Work(Lease lease, Planner planner) {
+            this.lease = lease;
+            run = EvaluationRun.pipelined(planner, lease.evaluation(), lease.waitIndex());
+        }
+    }
+
+    /** Goes on from {@code leaders}, or like a new leader if that is null. The planner must have seen no view. */
+    PlayedLeader(PlayedState state, @Nullable QueueView leaders, Planner planner, Listener listener, long nowMs) {
+        this.state = state;
+        this.planner = planner;
+        this.listener = listener;
+        this.nowMs = nowMs;
+        broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), () -> 0, planner.checks());
+        broker.lead(state.view(), nowMs);
+    }
+
+    private final class Requests implements BrokerOutput {
+        @Override
+        public void conclude(Evaluation evaluation, Evaluation.Status status) {
+            conclusions.add(new Conclusion(evaluation.id(), status, evaluation.snapshotIndex(), evaluation.failures()));
+        }
+
+        @Override
+        public void followUp(JobKey job, Evaluation.Trigger trigger, long waitUntilMs) {
+            // Only an evaluation whose leases have expired gets a follow-up, and no time passes during a lease.
+        }
+    }
+
+    StateView view() {
+        return state.view();
+    }
+
+    Claims claims() {
+        return shown == null ? Claims.NONE : shown.claims();
+    }
+
+    /** The log time at which it has first placed or ended anything, or met a deadline; else Long.MAX_VALUE. */
+    long firstEventMs() {
+        return firstEventMs;
+    }
+
+    /** The work so far. A step costs about as much as a look at a node. */
+    long stepCount() {
+        return stepCount + state.readCount() + planner.visitedNodeCount() + planner.copiedNodeCount();
+    }
+
+    /**
+     * Makes one duty cycle. If that finds no work, it reports the ends that are due, or else moves the time to the next
+     * end or deadline. Returns false if there is none.
+     */
+    boolean advance() {
+        if (cycle()) {
+            return true;
+        }
+        long deadlineMs = Math.min(broker.nextDeadlineMs(), broker.nextQueueDeadlineMs());
+        firstEventMs = Math.min(firstEventMs, Math.min(state.nextEndMs(), deadlineMs));
+        if (state.nextEndMs() <= nowMs) {
+            state.endUntil(nowMs);
+            commit();
+            return true;
+        }
+        long nextMs = Math.min(state.nextEndMs(), Math.max(deadlineMs, nowMs + 1));
+        nowMs = nextMs == PlayedState.NEVER ? nowMs : nextMs;
+        return nextMs != PlayedState.NEVER;
+    }
+
+    /** Returns whether it has found work. */
+    private boolean cycle() {
+        long queueStepCount = broker.queueStepCount();
+        broker.advance(nowMs);
+        shown = broker.dispatch(nowMs);
+        stepCount += Math.max(0, broker.queueStepCount() - queueStepCount)
+                + CYCLE_STEPS
+                + view().nodeCount() / NODES_PER_STEP;
+        while (leased.size() < LEASES_MAX && broker.readyCount() > 0) {
+            leased.add(new Work(Objects.requireNonNull(broker.lease(nowMs)), planner));
+        }
+        boolean hasWork = !leased.isEmpty() || !responses.isEmpty() || !conclusions.isEmpty() || broker.hasBacklog();
+        if (!conclusions.isEmpty()) {
+            state.apply(new Command.ConcludeEvaluations(state.term(), conclusions), nowMs);
+            conclusions.clear();
+        }
+        submit(planLeases());
+        return hasWork;
+    }
+
+    /** Plans the leases up to the first that has to wait for the plans before it. Returns those that have a plan. */
+    private List<Work> planLeases() {
+        List<Work> planned = new ArrayList<>();
+        List<Work> aside = new ArrayList<>();
+        while (!leased.isEmpty() && mayPass(leased.getFirst(), aside)) {
+            Work work = leased.removeFirst();
+            work.claims = claims();
+            stepCount += ATTEMPT_STEPS;
+            switch (plan(work)) {
+                case Step.Submit submit -> {
+                    work.plan = submit.plan();
+                    planned.add(work);
+                }
+                case Step.Await _ -> aside.add(work);
+                case Step.Conclude end -> respond(work, end);
+            }
+        }
+        for (Work work : aside.reversed()) {
+            work.run.stopWaiting();
+            leased.addFirst(work);
+        }
+        return planned;
+    }
+
+    private boolean mayPass(Work work, List<Work> aside) {
+        return aside.stream().allMatch(earlier -> earlier.run.mayBePassedBy(work.run.evaluation(), view()));
+    }
+
+    private Step plan(Work work) {
+        try {
+            return work.run.plan(view(), work.claims, work.lease.position());
+        } catch (InvariantBroken broken) {
+            throw broken;
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError ofPlugin) {
+            work.run.abandoned();
+            listener.onFault(work.lease.evaluation().job());
+            return new Step.Conclude(Evaluation.Status.CANCELED, view().index(), List.of(), Waiting.NONE);
+        }
+    }
+
+    private void respond(Work work, Step.Conclude end) {
+        Conclusion conclusion = new Conclusion(
+                work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
+        responses.add(() -> {
+            Claims failedUnder = work.hasPlaced ? null : work.claims;
+            if (broker.response(conclusion, work.lease.token(), end.shortfall(), failedUnder, nowMs)) {
+                conclusions.add(conclusion);
+            }
+        });
+    }
+
+    /** The broker hears of the leases that had no plan before it sees the plans, and of the others a cycle later. */
+    private void submit(List<Work> planned) {
+        responses.forEach(Runnable::run);
+        responses.clear();
+        if (planned.isEmpty()) {
+            commit();
+            return;
+        }
+        List<Numbered> plans = new ArrayList<>();
+        planned.forEach(work -> plans.add(new Numbered(++lastSequence, Objects.requireNonNull(work.plan))));
+        CommandOutcome.PlansJudged judged =
+                (CommandOutcome.PlansJudged) state.apply(new Command.CommitPlans(state.term(), plans), nowMs);
+        commit();
+        for (int i = 0; i < planned.size(); i++) {
+            onOutcome(planned.get(i), plans.get(i).plan(), judged.plans().get(i));
+        }
+    }
+
+    private void onOutcome(Work work, Plan plan, CommandOutcome.PlanOutcome outcome) {
+        work.hasPlaced |= !plan.places().isEmpty();
+        if (outcome.placedCount() > 0) {
+            firstEventMs = Math.min(firstEventMs, nowMs);
+            listener.onStart(plan.job(), nowMs);
+        }
+        PlanOutcome kind =
+                outcome.isFull() ? PlanOutcome.FULL : outcome.isPartial() ? PlanOutcome.PARTIAL : PlanOutcome.REFUSED;
+        if (!(work.run.answered(kind, view().index()) instanceof Step.Conclude end)) {
+            leased.addLast(work);
+        } else if (kind != PlanOutcome.FULL || plan.concludesAt() == 0) {
+            respond(work, end);
+        }
+    }
+
+    private void commit() {
+        if (state.commit(nowMs)) {
+            stepCount += (long) ROW_STEPS * view().journal().rowCount();
+            broker.onView(view(), nowMs);
+        }
+    }
+}
