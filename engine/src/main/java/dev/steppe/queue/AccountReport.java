@@ -16,6 +16,7 @@ import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.queue.QueueEntry.WaitingGroup;
+import dev.steppe.queue.WaitKind.Wait;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +25,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -50,33 +50,33 @@ final class AccountReport {
         return claims != null;
     }
 
-    /** For people, the accounts in which live allocations leave too little for a waiting group of the job. */
-    Collection<String> usedUp(QueueEntry entry, Evaluation blocked) {
+    /** The accounts in which live allocations leave too little for a waiting group of the job. */
+    Collection<Wait> usedUp(QueueEntry entry, Evaluation blocked) {
         return shortages(entry, entry.groups(), blocked, this::budgetOf).values();
     }
 
     /** The same if the claims of the jobs ahead count too, as far as they are known. */
-    Collection<String> usedUpOrClaimed(QueueEntry entry, Evaluation blocked) {
+    Collection<Wait> usedUpOrClaimed(QueueEntry entry, Evaluation blocked) {
         return shortages(entry, entry.groups(), blocked, account -> budgetBehindClaims(account, entry))
                 .values();
     }
 
     /** The accounts of {@link #usedUpOrClaimed} that hold up one group. A gang's groups all wait for the same. */
-    Set<AccountId> inTheWayOf(String group, QueueEntry entry, Evaluation blocked) {
+    Collection<Wait> inTheWayOf(String group, QueueEntry entry, Evaluation blocked) {
         List<WaitingGroup> groups = entry.groups().stream()
                 .filter(waiting ->
                         entry.job.allAtOnce() || waiting.group().name().equals(group))
                 .toList();
         return shortages(entry, groups, blocked, account -> budgetBehindClaims(account, entry))
-                .keySet();
+                .values();
     }
 
-    private Map<AccountId, String> shortages(
+    private Map<AccountId, Wait> shortages(
             QueueEntry entry,
             List<WaitingGroup> groups,
             Evaluation blocked,
             Function<AccountId, QuotaBudget> budgetOf) {
-        Map<AccountId, String> reasons = new LinkedHashMap<>();
+        Map<AccountId, Wait> reasons = new LinkedHashMap<>();
         Map<AccountId, Usage> totals = new HashMap<>(); // look-up only
         for (WaitingGroup waiting : groups) {
             partsOf(entry.job, waiting.group(), null, view).forEach((account, each) -> {
@@ -92,7 +92,11 @@ final class AccountReport {
                     shortage = recordedShortage(blocked);
                 }
                 if (shortage != null && (entry.job.allAtOnce() || !reasons.containsKey(account))) {
-                    reasons.put(account, account.isLimit() ? RegionLimits.reasonOf(account.name()) : shortage.text());
+                    reasons.put(
+                            account,
+                            account.isLimit()
+                                    ? WaitKind.LIMIT.of(RegionLimits.reasonOf(account.name()))
+                                    : WaitKind.QUOTA.of(shortage.text()));
                 }
             });
         }

@@ -11,11 +11,11 @@ import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.UnsettledNodes;
+import dev.steppe.queue.WaitKind.Event;
 import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.rank.preempt.GangChanges;
 import dev.steppe.state.AllocationChanges;
@@ -62,16 +62,8 @@ final class CapacityMatcher {
     /** Waiters whose position depends on their size, by the start of their wait. */
     private final TreeSet<Waiter> bySize = new TreeSet<>(
             Comparator.comparingLong((Waiter waiter) -> waiter.sinceMs).thenComparingLong(waiter -> waiter.evalId));
-    /** Waiters that mount volumes, which become free without a change of the node that they could use. */
-    private final TreeSet<Waiter> mounting = new TreeSet<>(Waiter.ORDER);
-    /**
-     * Waiters that may fit when a node is lost or changes that has no room for them: they need every node at once or
-     * within an account, or the value that the nodes of their live members have.
-     */
-    private final TreeSet<Waiter> everywhere = new TreeSet<>(Waiter.ORDER);
-    /** Waiters with accounts whose rolling update has allocations left to replace. */
-    private final TreeSet<Waiter> updating = new TreeSet<>(Waiter.ORDER);
 
+    private final WaitKind.Subscribers subscribers = new WaitKind.Subscribers();
     private final TreeSet<Waiter> toWake = new TreeSet<>(Waiter.ORDER); // once their planners have answered
     /** Whether a new allocation may make its node feasible for another job. */
     private final boolean seesNeighbours;
@@ -143,10 +135,11 @@ final class CapacityMatcher {
         Set<Waiter> affected = new LinkedHashSet<>();
         if (haveNodesChanged) {
             after.journal().forEachNode(ordinal -> onNode(ordinal, before));
-            affected.addAll(everywhere);
+            affected.addAll(subscribers.of(Event.NODE_CHANGED));
         }
         followLimits(after);
         reservations.onView(after);
+        Set<Waiter> mounting = subscribers.of(Event.VOLUME_FREED);
         boolean areVolumesFreed = !mounting.isEmpty()
                 && !after.sharesSettingsWith(before)
                 && !after.volumes().equals(before.volumes());
@@ -155,9 +148,8 @@ final class CapacityMatcher {
             boolean hasFreed = FreedNodes.hasFreed(change);
             onAllocation(change, now.createIndex() > before.index(), hasFreed);
             if (now.isTerminal() && hasFreed) {
-                // The end of a sibling may satisfy distinct_property on other nodes.
                 Waiter sibling = waiters.get(now.job());
-                if (sibling != null && sibling.demands.stream().anyMatch(CapacityMatcher::dependsOnSiblings)) {
+                if (sibling != null && subscribers.of(Event.SIBLING_ENDED).contains(sibling)) {
                     affected.add(sibling);
                 }
                 areVolumesFreed |= !mounting.isEmpty() && mayMountVolumes(now);
@@ -305,7 +297,10 @@ final class CapacityMatcher {
             if (!index.add(demand)) {
                 continue;
             }
-            if (demand.needs == null || waiter.replaces() || updating.contains(waiter) || demand.isOnEveryNode()) {
+            if (demand.needs == null
+                    || waiter.replaces()
+                    || subscribers.of(Event.ACCOUNT_SHORT).contains(waiter)
+                    || demand.isOnEveryNode()) {
                 offerNodesFor(demand);
             } else {
                 entered.add(demand);
@@ -348,7 +343,8 @@ final class CapacityMatcher {
         offers.serve(entered, nowMs);
         entered.clear();
         owners.followAccounts(nowMs);
-        if (!updating.isEmpty() || !toWake.isEmpty()) { // An idle duty cycle allocates nothing.
+        // An idle duty cycle allocates nothing.
+        if (!subscribers.of(Event.ACCOUNT_SHORT).isEmpty() || !toWake.isEmpty()) {
             wakeWithoutGrants();
         }
     }
@@ -376,8 +372,7 @@ final class CapacityMatcher {
     }
 
     private void wakeWithoutGrants() {
-        // A missing allocation holds up replacements only while its accounts have room for it.
-        for (Waiter waiter : updating) {
+        for (Waiter waiter : subscribers.of(Event.ACCOUNT_SHORT)) {
             if (!waiter.isWoken && waiter.accounts.stream().anyMatch(account -> account.isNewlyShortFor(waiter))) {
                 toWake.add(waiter);
             }
@@ -442,23 +437,11 @@ final class CapacityMatcher {
                         .flatMap(demand -> demand.lane.accounts().stream())
                         .distinct()
                         .toList();
-        boolean hasAccounts = !waiter.accounts.isEmpty();
         for (Demand demand : waiter.demands) {
             demand.ungrantedCount = demand.count;
             hasPreemptor |= demand.lane.reclaim().priority() != 0;
-            if (demand.needs != null && demand.needs.mountsVolumes()) {
-                mounting.add(waiter);
-            }
-            if (demand.isOnEveryNode() && (demand.isAllAtOnce() || hasAccounts)) {
-                everywhere.add(waiter);
-            }
         }
-        if (waiter.topology.isRequired() && parts.view().cursorOfJob(waiter.job).hasLive(member -> true)) {
-            everywhere.add(waiter);
-        }
-        if (hasAccounts && isUpdating(waiter)) {
-            updating.add(waiter);
-        }
+        subscribers.add(waiter, parts.view());
         if (!waiter.position.equals(waiter.byAge)) {
             bySize.add(waiter);
         }
@@ -493,18 +476,8 @@ final class CapacityMatcher {
             }
         }
         bySize.remove(waiter);
-        mounting.remove(waiter);
-        everywhere.remove(waiter);
-        updating.remove(waiter);
+        subscribers.remove(waiter);
         owners.remove(waiter);
-    }
-
-    private boolean isUpdating(Waiter waiter) {
-        StateView view = parts.view();
-        JobVersion version = view.job(waiter.job);
-        return version != null
-                && version.spec().type() == JobType.SERVICE
-                && view.cursorOfJob(waiter.job).hasLive(row -> !row.origin().isOf(version));
     }
 
     private boolean mayMountVolumes(AllocationCursor allocation) {
@@ -513,11 +486,5 @@ final class CapacityMatcher {
         return version == null
                 || version.spec().group(allocation.group()).stream()
                         .anyMatch(group -> !group.needs().volumes().isEmpty());
-    }
-
-    private static boolean dependsOnSiblings(Demand demand) {
-        return demand.isAllAtOnce()
-                || demand.waiter.replaces()
-                || (demand.needs != null && demand.needs.isOnePerNode());
     }
 }

@@ -223,13 +223,6 @@ final class PastUse {
         return byNamespace.computeIfAbsent(namespace, _ -> new TreeMap<>()).computeIfAbsent(pool, _ -> new Use());
     }
 
-    /** For a forecast, after {@link #read}: the namespace has {@code more} of the pool from {@code nowMs} on. */
-    void assume(String namespace, String pool, NodeAmounts more, long nowMs) {
-        Use use = useOf(namespace, pool);
-        use.amounts = use.amounts.plus(more);
-        update(namespace, pool, nowMs);
-    }
-
     /** A fraction of the pool, from 0 to 1. */
     double of(String namespace, String pool, long nowMs) {
         SortedMap<String, Use> pools = byNamespace.get(namespace);

@@ -8,26 +8,19 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
-import dev.steppe.feasible.Domains;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.ExpectedStart;
-import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.placement.QueueStatus.Place;
 import dev.steppe.model.placement.QueueStatus.Reserved;
 import dev.steppe.model.placement.QueueStatus.Shape;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
-import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.model.reason.CodedReason;
-import dev.steppe.model.reason.ReasonCode;
-import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.planner.KeptTimeLimits;
 import dev.steppe.queue.QueueEntry.WaitingGroup;
@@ -37,12 +30,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -50,8 +41,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the queue for people, from a view. The cost grows with the number of open evaluations. Any thread. */
 public final class QueueReport {
-    private static final String TURN = "its turn";
-    private static final String ATTEMPT = "another attempt";
     private static final Comparator<Shape> LARGEST_FIRST = Comparator.comparingInt(
                     (Shape shape) -> shape.resources().cpuMhz())
             .thenComparingInt(shape -> shape.resources().memoryMb())
@@ -185,14 +174,13 @@ public final class QueueReport {
         Map<String, Integer> counts = new TreeMap<>();
         entries.forEach(entry -> counts.merge(entry.pool(), 1, Integer::sum));
         QueueTurns turns = new QueueTurns(settings, view, nowMs);
-        turns.serve(entries, entry -> entry, entry -> {
+        turns.serve(entries, entry -> {
             String pool = entry.pool();
             List<Placed> inPool = byPool.computeIfAbsent(pool, _ -> new ArrayList<>());
             inPool.add(new Placed(entry, new Place(pool, inPool.size() + 1, counts.getOrDefault(pool, 0))));
             if (turns.hasShares()) {
                 entry.groups().forEach(waiting -> turns.assume(entry.key().namespace(), pool, amountsOf(waiting)));
             }
-            return false;
         });
         return byPool;
     }
@@ -244,84 +232,9 @@ public final class QueueReport {
                         ? view.timeline().writtenMs(row.createIndex())
                         : view.timeline().wallMs(since.logTimeMs()),
                 entry.groups().stream().mapToInt(WaitingGroup::count).sum(),
-                entry.isGated() ? reasonsOfGate(row.job()) : waitsFor(entry, row),
+                new WaitReport(entry, accounts, view).texts(),
                 reserved,
                 isOnlyReserved && !view.config().pausesPlanning() ? ExpectedStart.at(reserved.startMs()) : start);
-    }
-
-    private List<String> reasonsOfGate(JobKey job) {
-        JobGate gate = JobGate.of(view, job);
-        return gate.isClosed()
-                ? gate.reasons(view, job).stream().map(CodedReason::text).toList()
-                : List.of(ATTEMPT);
-    }
-
-    /** Accounts are judged as they are now. Of nodes, a blocked evaluation keeps the reasons of its last attempt. */
-    private List<String> waitsFor(QueueEntry entry, Evaluation blocked) {
-        Set<String> reasons = new LinkedHashSet<>();
-        blocked.blockage()
-                .missing()
-                .forEach(key -> reasons.add(ReleasedSpelling.MISSING.parse(key).text()));
-        List<GroupFailure> failures = blocked.failures().stream()
-                .filter(failure -> !KeptTimeLimits.isOnlyReasonOf(failure))
-                .toList();
-        failures.forEach(failure -> reasons.addAll(reasonsOfNodes(failure)));
-        Topology topology = Domains.topologyOf(entry.job, view);
-        if (topology.isRequired() && failures.stream().anyMatch(failure -> failure.nodesExhausted() > 0)) {
-            reasons.add("room on one value of " + topology.attribute());
-        }
-        Collection<String> usedUp = accounts.usedUp(entry, blocked);
-        Collection<String> claimed = usedUp.isEmpty() ? claimedAccounts(entry, blocked) : List.of();
-        reasons.addAll(usedUp);
-        reasons.addAll(claimed);
-        if (!claimed.isEmpty()) {
-            reasons.add(TURN);
-        } else if (reasons.isEmpty()
-                && failures.stream().allMatch(failure -> lackedAccounts(failure).isEmpty())) {
-            reasons.add(ATTEMPT);
-        } else if (reasons.isEmpty()) {
-            reasons.add(accounts.knowsClaims() ? "a node with room" : TURN + " or a node with room");
-        }
-        return List.copyOf(reasons);
-    }
-
-    private static List<String> reasonsOfNodes(GroupFailure failure) {
-        List<String> reasons = new ArrayList<>();
-        if (failure.quotaShortage() != null) {
-            return reasons;
-        } else if (failure.nodesEvaluated() == 0) {
-            reasons.add("a ready node with room in its datacenters"); // Full ones may have joined since.
-        } else if (failure.exhaustedBy().isEmpty()) {
-            reasons.add(
-                    "a feasible node (" + String.join("; ", failure.reasons().keySet()) + ")");
-        }
-        reasons.addAll(failure.lackedResources());
-        if (failure.restrictions().contains(Claim.GRANTED)
-                || failure.restrictions().contains(Claim.RESERVED)) {
-            reasons.add(TURN);
-        }
-        if (failure.restrictions().contains(Claim.MOVES)) {
-            reasons.add("room that queued moves hold");
-        }
-        return reasons;
-    }
-
-    /** Those that have room, but not beside the jobs ahead. Without the leader's claims, as its planner found them. */
-    private Collection<String> claimedAccounts(QueueEntry entry, Evaluation blocked) {
-        if (accounts.knowsClaims()) {
-            return accounts.usedUpOrClaimed(entry, blocked);
-        }
-        return blocked.failures().stream()
-                .filter(failure -> failure.restrictions().contains(Claim.ACCOUNT))
-                .flatMap(failure -> lackedAccounts(failure).stream())
-                .toList();
-    }
-
-    private static List<String> lackedAccounts(GroupFailure failure) {
-        return failure.exhaustedReasons().keySet().stream()
-                .filter(reason -> reason.code() == ReasonCode.LIMIT || reason.code() == ReasonCode.QUOTA)
-                .map(CodedReason::text)
-                .toList();
     }
 
     private Collection<QueueStatus.Demand> demandOf(String pool, List<Placed> inPool) {

@@ -28,9 +28,9 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.queue.JobStateReport;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
+import dev.steppe.queue.WaitReport;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
@@ -309,7 +309,7 @@ public final class RegionServer implements AutoCloseable {
     /** What the job waits for in {@code view}; null if it does not exist. Any thread. */
     @Internal
     public @Nullable JobState stateOf(JobKey job, StateView view) {
-        return JobStateReport.of(job, view, checks, queueView());
+        return WaitReport.stateOf(job, view, checks, queueView());
     }
 
     private QueueReport.Forecaster forecaster(StateView view, @Nullable QueueView leaders) {

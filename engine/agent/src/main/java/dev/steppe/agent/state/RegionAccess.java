@@ -27,8 +27,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
-import dev.steppe.queue.JobStateReport;
 import dev.steppe.queue.QueueReport;
+import dev.steppe.queue.WaitReport;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.rebalance.Rebalancer;
@@ -123,7 +123,7 @@ public interface RegionAccess {
 
     /** What the job waits for in {@code view}; null if it does not exist. */
     default @Nullable JobState stateOf(JobKey job, StateView view) {
-        return JobStateReport.of(job, view, PluginChecks.installed(), null);
+        return WaitReport.stateOf(job, view, PluginChecks.installed(), null);
     }
 
     /** Encrypts and decrypts the variables of the region. */
