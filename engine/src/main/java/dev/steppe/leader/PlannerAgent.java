@@ -55,6 +55,9 @@ final class PlannerAgent implements WakeableAgent {
     /** A duty cycle starts no further plan after this time, as other agents may share the thread. */
     private static final long BUDGET_NS = 5_000_000;
 
+    /** The same in visits of nodes, for a clock that stands still, as in a simulation or a replay. */
+    private static final long BUDGET_VISITS = 20_000;
+
     /** Plans with this many rows are worth an entry: apply can work on them while the duty cycle goes on. */
     private static final int UNSENT_ROWS_MAX = 256;
 
@@ -340,9 +343,9 @@ final class PlannerAgent implements WakeableAgent {
         }
         planner.assign(shard.get());
         long startNs = clock.nanoTime();
+        long startVisitCount = planner.visitedNodeCount();
         int sentCount = 0;
         int unsentRowCount = 0;
-        // The count bounds the cycle where the clock stands still, as in the simulation.
         for (int count = 0; count < LEASES_MAX && isReadyToPlan(view); count++) {
             Work work = started.removeFirst();
             isHeldUp.setOpaque(false);
@@ -359,7 +362,9 @@ final class PlannerAgent implements WakeableAgent {
                 sentCount += send();
                 unsentRowCount = 0;
             }
-            if (clock.nanoTime() - startNs >= BUDGET_NS) {
+            long elapsedNs = clock.nanoTime() - startNs;
+            if (elapsedNs >= BUDGET_NS
+                    || (elapsedNs == 0 && planner.visitedNodeCount() - startVisitCount >= BUDGET_VISITS)) {
                 isOutOfTime = true;
                 break;
             }

@@ -23,6 +23,7 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Blockage;
@@ -57,9 +58,10 @@ final class PlannerAgentTest {
     private final List<String> watched = new ArrayList<>();
     private final MoodyScorer scorer = new MoodyScorer();
     private long nowNs = 100;
+    private long tickNs = 1;
     private long planNs;
     private long lastToken;
-    private final ServerMeter meter = new ServerMeter(() -> ++nowNs);
+    private final ServerMeter meter = new ServerMeter(() -> nowNs += tickNs);
     private final AgentWiring.Environment environment =
             new AgentWiring.Environment(() -> 0, new Watching(), 0, () -> 500, meter);
     private final ApplierAgent applier = new ApplierAgent(log, log.published, ApplierConfig.DEFAULT, environment);
@@ -146,6 +148,25 @@ final class PlannerAgentTest {
                 log.open().stream()
                         .map(entry -> ((Command.CommitPlans) entry).plans().size())
                         .toList());
+        assertFalse(planner.isDormant());
+    }
+
+    /** A gang with a topology looks at each of the 1,000 nodes. */
+    @Test
+    void endsADutyCycleByTheNodesThatItHasVisitedIfTheClockStandsStill() {
+        tickNs = 0;
+        log.write(new Command.RegisterNodes(IntStream.range(0, 1_000)
+                .mapToObj(i -> Node.of("n" + i, "dc1", new Resources(9_000, 9_000, 9_000)))
+                .toList()));
+        Topology near = Topology.require("${node.unique.id}");
+        IntStream.range(0, 50)
+                .forEach(i -> grant(ServerFixture.job(JobKey.of("job-" + i), 1)
+                        .withAllAtOnce(true)
+                        .withTopology(near)));
+
+        planner.doWork();
+
+        assertEquals(20, jobsAt("PLANNED").size(), 5);
         assertFalse(planner.isDormant());
     }
 
