@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * @param need of one member
  * @param feasible the nodes that are feasible for a member
- * @param open those of them that no job ahead in the queue claims; only the free ones unless the gang may preempt
+ * @param open those of them that no job ahead in the queue claims, and that are free or that preemption may free
  * @param free those of the open nodes on which a member fits now
  */
 record MemberDemand(NodeAmounts need, int count, int perNodeMax, BitSet feasible, BitSet open, BitSet free) {
@@ -50,10 +50,11 @@ record MemberDemand(NodeAmounts need, int count, int perNodeMax, BitSet feasible
                 || PlacementConstraints.keepHostsDistinct(terms.version().spec().constraints());
         MemberDemand demand = empty(need, count, isApart ? 1 : Integer.MAX_VALUE);
         Wish request = terms.request(0, Wish.Where.ANYWHERE, false);
+        BitSet reclaimable = terms.allowPreemption() ? search.reclaimableNodes(request) : new BitSet(0);
         for (int ordinal : nodes) {
             demand.feasible.set(ordinal);
             boolean fits = search.fits(request, ordinal);
-            if ((fits || terms.allowPreemption()) && isOpen(ordinal, terms)) {
+            if ((fits || reclaimable.get(ordinal)) && isOpen(ordinal, terms)) {
                 demand.open.set(ordinal);
                 demand.free.set(ordinal, fits);
             }

@@ -66,7 +66,8 @@ record AccountId(boolean isLimit, String name) {
         int count = least.count();
         return isLimit
                 ? budget.mayHaveRoomFor(0, 0, least.limits(), count)
-                : budget.mayHaveRoomFor(amounts.cpuMhz(), amounts.memoryMb(), amounts.named(), count);
+                : budget.mayHaveRoomFor(amounts.cpuMhz(), amounts.memoryMb(), amounts.named(), count)
+                        && budget.mayHaveDevicesFor(least.devices(), count);
     }
 
     QuotaLimit limitIn(StateView view) {

@@ -252,6 +252,7 @@ final class DemandReader {
         Size size = new Size(
                 needs.amounts().withoutPorts(),
                 parts.limits(),
+                NamedAmounts.of(usage.least().devices()),
                 job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs,
                 isGang && !shortfall.replaces() ? unplaced.count() : 1);
         int coreCount = usage.resources().coreCount();

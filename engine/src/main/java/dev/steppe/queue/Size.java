@@ -8,10 +8,11 @@ import dev.steppe.model.job.NamedAmounts;
  *
  * @param amounts of its node, without ports
  * @param limits of the region
+ * @param devices thousandths by the name under which they are requested, as a quota counts them
  * @param runMs {@link #UNLIMITED} for an allocation without {@code MaxRunDuration}
  * @param count how many such allocations the accounts must admit at once: more than 1 only for a gang
  */
-record Size(NodeAmounts amounts, NamedAmounts limits, long runMs, int count) {
+record Size(NodeAmounts amounts, NamedAmounts limits, NamedAmounts devices, long runMs, int count) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     /** Fits everywhere. */
@@ -25,9 +26,9 @@ record Size(NodeAmounts amounts, NamedAmounts limits, long runMs, int count) {
     /** More than the parts of any allocation, so that gangs have subtrees of their own, by their counts. */
     private static final long GANG_PARTS = 1L << 44;
 
-    /** Of an allocation that starts by itself. */
+    /** Of an allocation that starts by itself, and names no device. */
     Size(NodeAmounts amounts, NamedAmounts limits, long runMs) {
-        this(amounts, limits, runMs, 1);
+        this(amounts, limits, NamedAmounts.NONE, runMs, 1);
     }
 
     /** The smaller value in each dimension. */
@@ -35,6 +36,7 @@ record Size(NodeAmounts amounts, NamedAmounts limits, long runMs, int count) {
         return new Size(
                 amounts.min(other.amounts),
                 limits.min(other.limits),
+                devices.min(other.devices),
                 Math.min(runMs, other.runMs),
                 Math.min(count, other.count));
     }

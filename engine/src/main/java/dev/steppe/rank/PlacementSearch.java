@@ -225,6 +225,22 @@ public final class PlacementSearch {
                 && termsOf(request).isOnlyPacked();
     }
 
+    /** The nodes on which the request may find victims, or parts that it may take over. A new set. */
+    public BitSet reclaimableNodes(Wish request) {
+        ProposedState proposal = attempt().proposal();
+        BitSet reclaimable = nodes.changedNodes();
+        if (victimSearch != null) {
+            victimSearch.tiers(request, proposal).values().forEach(reclaimable::or);
+        }
+        boolean mayTakeOver = termsOf(request).mayTakeOver();
+        for (int ordinal = 0; mayTakeOver && ordinal < nodes.nodeCount(); ordinal++) {
+            if (proposal.view().shuttingDownCursorOn(ordinal).count() > 0) {
+                reclaimable.set(ordinal);
+            }
+        }
+        return reclaimable;
+    }
+
     /** See {@link VictimSearch#evictableUsage}. */
     public Usage evictableUsage(String quota, int priority) {
         return victimSearch == null

@@ -5,6 +5,7 @@ import static dev.steppe.queue.QueueWorld.node;
 import static dev.steppe.queue.QueueWorld.withGpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
@@ -24,6 +25,7 @@ import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.quota.QuotaLimit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +44,24 @@ final class QuotaTest {
     void assign() {
         limit(QuotaLimit.NONE);
         world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+    }
+
+    @Test
+    void passesTheJobsOfATenantWhoseDevicesAreUsedUpWithoutALookAtEach() {
+        world.register(QueueWorld.withGpus(QueueWorld.node("n", 100), "acme", 4));
+        world.write(Quota.TABLE.put("gpus", Quota.of(QuotaLimit.NONE.withDevices("gpu", 1)), Command.ANY_INDEX));
+        world.write(Quota.ASSIGNMENTS.put("default", "gpus", Command.ANY_INDEX));
+        world.run(QueueWorld.withGpus(QueueWorld.batch("running", 1, 1), 1));
+        for (int i = 0; i < 100; i++) {
+            world.submit(QueueWorld.withGpus(QueueWorld.batch("w" + i, 1, 1 + i / 10.0), 1));
+        }
+        world.settle();
+
+        long visitedCount = world.matcher(new ArrayList<>()).visitedCount();
+
+        assertTrue(visitedCount < 10, visitedCount + " entries");
+        world.finish("running");
+        assertEquals(Set.of("w0"), world.running());
     }
 
     @Test

@@ -168,6 +168,23 @@ public final class QuotaBudget {
                 && firstShortOf(amounts, count) == null;
     }
 
+    /** Like {@link #mayHaveRoomFor}, for thousandths of devices by the names under which they are requested. */
+    public boolean mayHaveDevicesFor(NamedAmounts devices, int count) {
+        if (devices.isEmpty()) {
+            return true;
+        }
+        for (Map.Entry<String, Integer> device : limit.devices().entrySet()) {
+            long need = 0;
+            for (int i = 0; i < devices.size(); i++) {
+                need += DeviceNames.covers(device.getKey(), devices.nameAt(i)) ? devices.amountAt(i) : 0;
+            }
+            if (count * need > thousandthsLeft(device.getKey(), device.getValue())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Whether {@code need} has no {@link #shortage}. Spares the message. */
     public boolean fits(Usage need) {
         return firstShortFor(need) == null;
@@ -298,13 +315,16 @@ public final class QuotaBudget {
     private @Nullable String firstShortDeviceFor(Usage need) {
         for (Map.Entry<String, Integer> device : limit.devices().entrySet()) {
             String name = device.getKey();
-            long inUse = DeviceNames.thousandthsIn(used, name);
-            if (DeviceNames.thousandthsIn(need, name)
-                    > left(device.getValue(), Usage.WHOLE_DEVICE, DeviceNames.thousandthsIn(before, name), inUse)) {
+            if (DeviceNames.thousandthsIn(need, name) > thousandthsLeft(name, device.getValue())) {
                 return name;
             }
         }
         return null;
+    }
+
+    private long thousandthsLeft(String name, int countMax) {
+        long inUse = DeviceNames.thousandthsIn(used, name);
+        return left(countMax, Usage.WHOLE_DEVICE, DeviceNames.thousandthsIn(before, name), inUse);
     }
 
     private static long left(long limit, long unit, long before, long used) {
