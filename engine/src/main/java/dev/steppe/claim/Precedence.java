@@ -11,32 +11,48 @@ import org.jspecify.annotations.Nullable;
  *
  * @param byAge whether the claim also holds against jobs that are only younger
  * @param yieldsTo the namespaces whose turn comes no later than that of the job; null if no namespace has a weight
- * @param turn with weights, the number of a reservation: of two that hold against each other, the earlier one wins
+ * @param turn with weights, the place of a reservation among those of its priority; a reservation never holds against
+ *     one that is before it in {@link #ORDER}
+ * @param sparedPriority the claim does not hold against jobs up to this priority, which its job can evict; 0 = none
  */
 public record Precedence(
         JobKey job,
         QueuePosition position,
         boolean byAge,
         @Nullable SortedSet<String> yieldsTo,
-        long turn) {
+        long turn,
+        int sparedPriority) {
     /** The {@link #turn} of a grant, and of every claim while no namespace has a weight. */
     public static final long NO_TURN = 0;
 
     /** By priority, by turn, by position, then by job. */
-    public static final Comparator<Precedence> ORDER = Comparator.comparingInt(
-                    (Precedence precedence) -> -precedence.position.priority())
-            .thenComparingLong(Precedence::turn)
-            .thenComparing(Precedence::position)
-            .thenComparing(Precedence::job);
+    public static final Comparator<Precedence> ORDER = (left, right) -> {
+        int order = Integer.compare(right.position.priority(), left.position.priority());
+        order = order == 0 ? Long.compare(left.turn, right.turn) : order;
+        order = order == 0 ? left.position.compareTo(right.position) : order;
+        return order == 0 ? left.job.compareTo(right.job) : order;
+    };
 
     /** Without a turn. */
     public Precedence(JobKey job, QueuePosition position, boolean byAge, @Nullable SortedSet<String> yieldsTo) {
         this(job, position, byAge, yieldsTo, NO_TURN);
     }
 
+    /** Sparing no job. */
+    public Precedence(
+            JobKey job, QueuePosition position, boolean byAge, @Nullable SortedSet<String> yieldsTo, long turn) {
+        this(job, position, byAge, yieldsTo, turn, 0);
+    }
+
+    /** The same with another {@link #sparedPriority}. */
+    public Precedence sparing(int priority) {
+        return priority == sparedPriority ? this : new Precedence(job, position, byAge, yieldsTo, turn, priority);
+    }
+
     /** Whether it holds against every job that {@code earlier} held against, for the same reservation. */
     public boolean isAsStrictAs(Precedence earlier) {
         return turn == earlier.turn
+                && sparedPriority <= earlier.sparedPriority
                 && (byAge || !earlier.byAge)
                 && job.equals(earlier.job)
                 && position.compareTo(earlier.position) == 0
@@ -45,19 +61,24 @@ public record Precedence(
                         : earlier.yieldsTo != null && earlier.yieldsTo.containsAll(yieldsTo));
     }
 
-    /** Whether {@code other} was reserved earlier, and holds against this job. */
+    /** Whether this claim would hold against the job of {@code other}, but for the earlier turn of that reservation. */
     public boolean givesWayTo(Precedence other) {
-        return other.turn < turn && other.binds(job, position);
+        return other.turn < turn
+                && position.priority() == other.position.priority()
+                && binds(other.job, other.position);
     }
 
     /** Whether a job with the precedence {@code other} must plan its reservation beside this claim. */
     public boolean isAheadOf(Precedence other) {
-        return isAheadOf(other.job, other.position) && !givesWayTo(other);
+        return ORDER.compare(this, other) < 0;
     }
 
-    /** Whether the claim holds against a job of {@code namespace} at {@code other}, and so against all behind that. */
+    /**
+     * Whether the claim holds against a job of {@code namespace} at {@code other}. It then holds against all jobs
+     * behind that, except those that it spares.
+     */
     public boolean binds(String namespace, QueuePosition other) {
-        return isAheadOf(namespace, other, byAge);
+        return (sparedPriority == 0 || other.priority() > sparedPriority) && isAheadOf(namespace, other, byAge);
     }
 
     /** Whether the claim holds against {@code otherJob}, which is at {@code other}. */

@@ -45,7 +45,9 @@ public interface Promise {
             if (lead < 0 || !isSure) {
                 break; // The later ones have no higher priority, and with weights all have turns.
             }
-            if (endMs > promise.startMs() && precedence.binds(namespace == null ? "" : namespace, position)) {
+            if (endMs > promise.startMs()
+                    && precedence.sparedPriority() == 0
+                    && precedence.binds(namespace == null ? "" : namespace, position)) {
                 bits |= 1L << i;
             }
             hasHadTurn |= lead == 0 && precedence.job().namespace().equals(namespace);

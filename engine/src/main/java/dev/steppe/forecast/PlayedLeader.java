@@ -130,6 +130,10 @@ final class PlayedLeader {
             return true;
         }
         long deadlineMs = Math.min(broker.nextDeadlineMs(), broker.nextQueueDeadlineMs());
+        if (shown != null && state.nextEndMs() != PlayedState.NEVER) {
+            // After the last end, work without a time limit is the reason of each wait, and may end at any time.
+            deadlineMs = Math.min(deadlineMs, shown.schedule().renewalMs());
+        }
         firstEventMs = Math.min(firstEventMs, Math.min(state.nextEndMs(), deadlineMs));
         if (state.nextEndMs() <= nowMs) {
             state.endUntil(nowMs);

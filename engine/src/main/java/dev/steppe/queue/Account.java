@@ -83,7 +83,11 @@ final class Account {
             return claim.startMs();
         }
 
-        Reserved with(QuotaClaim newClaim) {
+        static Reserved of(Waiter waiter, AccountBooking.Part part) {
+            return new Reserved(waiter, part.claim(), part.need(), part.rise(), part.endMs(), part.isAwaited());
+        }
+
+        private Reserved with(QuotaClaim newClaim) {
             return new Reserved(waiter, newClaim, need, rise, endMs, isAwaited);
         }
 
@@ -403,11 +407,6 @@ final class Account {
         return reservation != null && reservation.precedence().isAheadOf(other);
     }
 
-    /** A reservation has to be written again. */
-    void onHolderChanged() {
-        owner.onReservable(this);
-    }
-
     /** In the order of their precedences; read-only. */
     List<Reserved> reserved() {
         return reserved;
@@ -449,6 +448,7 @@ final class Account {
         for (Reserved other : reserved) {
             if (other.isAwaited
                     && other.precedence().isAheadOf(precedence)
+                    && other.precedence().isAheadOf(waiter.job, waiter.position)
                     && budgetBeside(used).limitsBoth(other.waiter.partOf(id), waiter.partOf(id))) {
                 return true;
             }

@@ -58,20 +58,6 @@ final class Accounts {
         return account;
     }
 
-    /** Those on which one of the namespaces can draw; an account may come twice. */
-    List<Account> openTo(Set<String> namespaces) {
-        List<Account> open = new ArrayList<>(limits);
-        for (String namespace : namespaces) {
-            for (AccountId id : AccountId.of(namespace, NamedAmounts.NONE, calendar.view())) {
-                Account quota = byId.get(id);
-                if (quota != null) {
-                    open.add(quota);
-                }
-            }
-        }
-        return open;
-    }
-
     /** The account of a limit that a waiter needs. */
     Account limit(String name) {
         return Objects.requireNonNull(byId.get(new AccountId(true, name)));

@@ -1,53 +1,56 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.Precedence;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 
-/** A waiter as {@link ReservationTracker} knows it. */
+/** A waiter that may reserve, its booking, and the changes that the next {@link SchedulePass} has to see. */
 final class Candidate {
-    static final Comparator<Candidate> ORDER = Comparator.comparing(candidate -> candidate.waiter, Waiter.ORDER);
+    /** Shares aside. */
+    static final Comparator<Candidate> BY_POSITION = Comparator.comparing(candidate -> candidate.waiter, Waiter.ORDER);
+
+    /** With shares, the turn of a candidate before its first search: the last of its priority. */
+    static final long LAST_TURN = Long.MAX_VALUE;
 
     final Waiter waiter;
     final WaiterIndex.LaneKey lane;
     final Competitors competitors;
     final Competitors.Line line;
-    final JobReservation reservation;
     /** Log time from which it holds against later jobs; Long.MAX_VALUE = never. */
     final long dueMs;
 
-    /** The allocations on whose ends its plan counts. */
-    Horizon.Reach reach = Horizon.Reach.BATCH;
-
-    /** Whether it was unplaceable, and plans next because it was woken. */
+    boolean isDue;
+    /** Whether it is in the order of the pass. Its booking may be empty. */
+    boolean isHolder;
+    /** Whether nothing could come free for it at its last search. */
     boolean isRetrying;
 
-    /** Whether its plan counts only on the allocations of other namespaces. */
-    boolean gainsShare;
+    /** How many allocations it lacked when its planner last answered. */
+    int wantedCount;
 
-    boolean isDue;
-    /** Whether it is among the holders of its competitors. Its reservation may be empty. */
-    boolean isHolder;
+    /** Only the pass writes it. */
+    Booking booking;
 
-    boolean needsPlan = true;
-    /** How many allocations the waiter lacked at its last plan; -1 before the first. */
-    int plannedFor = -1;
-    /** Whether it outranked another job then. */
-    boolean hasOutranked;
-    /** The view in which it last lost its slots, and how often it did. */
-    long displacedIndex = -1;
+    Urgency urgency = Urgency.MUST_SEARCH;
+    /** Whether one of its nodes has changed. */
+    boolean isMarked;
 
-    int displacedCount;
-    /** The view in which it last planned for an improvement, and how often it did. */
-    long improvedIndex = -1;
+    final List<BookingDraft.Placed> placed = new ArrayList<>(0);
 
-    int improvedCount;
-
-    Candidate(Waiter waiter, Competitors competitors, JobReservation reservation, long dueMs) {
+    Candidate(Waiter waiter, Competitors competitors, long dueMs, boolean hasShares) {
         this.waiter = waiter;
         this.competitors = competitors;
-        this.reservation = reservation;
         this.dueMs = dueMs;
-        lane = waiter.demands.get(0).lane;
+        lane = waiter.demands.getFirst().lane;
         line = competitors.join(waiter);
+        wantedCount = waiter.allocationCount();
+        booking = Booking.none(withoutTurn(hasShares));
+    }
+
+    Precedence withoutTurn(boolean hasShares) {
+        return new Precedence(waiter.job, waiter.position, false, null, hasShares ? LAST_TURN : Precedence.NO_TURN);
     }
 
     String namespace() {
@@ -59,8 +62,38 @@ final class Candidate {
         return isDue || waiter.position.priority() > lowestPriority;
     }
 
-    /** Whether its reservation has nodes or accounts. */
+    /** Whether its booking has nodes or accounts. */
     boolean holdsAnything() {
-        return reservation.count() > 0;
+        return booking.count() > 0;
+    }
+
+    /** Whether it has placed nothing since it found its slots. */
+    boolean goesOn() {
+        return holdsAnything() && booking.search().wantedCount() == waiter.allocationCount();
+    }
+
+    /** Before its first search, whether one of its accounts is full now. */
+    boolean awaitsAccount() {
+        if (booking.hasSearched()) {
+            return booking.awaitsAccount();
+        }
+        for (Account account : line.accounts) {
+            if (!account.budgetBeside(account.used())
+                    .fits(waiter.demands.getFirst().partOf(account.id, null))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** About what its slots add to the share of its namespace. */
+    NodeAmounts shareAmounts() {
+        int count = booking.hasSearched() ? booking.count() : waiter.isAllAtOnce() ? waiter.allocationCount() : 1;
+        return waiter.demands.getFirst().shareAmounts().times(count);
+    }
+
+    /** The same for what it needs to make any progress. */
+    NodeAmounts turnAmounts() {
+        return waiter.isAllAtOnce() ? shareAmounts() : waiter.demands.getFirst().shareAmounts();
     }
 }

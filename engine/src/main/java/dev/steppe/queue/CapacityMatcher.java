@@ -89,7 +89,8 @@ final class CapacityMatcher {
             LongConsumer wake,
             PluginChecks checks,
             Indexes indexes,
-            @Nullable PastUse pastUse) {}
+            @Nullable PastUse pastUse,
+            Schedule previous) {}
 
     CapacityMatcher(StateView view, Context context, long nowMs) {
         this.nowMs = nowMs;
@@ -106,7 +107,7 @@ final class CapacityMatcher {
         claims = new ClaimTable(view.index());
         parts = new QueueParts(calendar, claims, accounts, reader, shares);
         index = new WaiterIndex(parts);
-        reservations = new ReservationTracker(settings, parts);
+        reservations = new ReservationTracker(settings, parts, context.previous());
         owners = new RoomOwners(parts, waiters, toWake::add);
         offers = new Offers(parts, index, reservations, wake, this::onOffer);
         waiters.values().forEach(waiter -> waiter.position = positionOf(waiter));
@@ -118,6 +119,10 @@ final class CapacityMatcher {
             waiter.demands.forEach(index::add);
         }
         claims.offer(0, view.nodeCount());
+    }
+
+    Schedule schedule() {
+        return reservations.schedule();
     }
 
     QueueOrder order() {
@@ -385,7 +390,7 @@ final class CapacityMatcher {
     }
 
     boolean haveClaimsChanged() {
-        return claims.hasChanged() || parts.accounts().hasChanged();
+        return claims.hasChanged() || parts.accounts().hasChanged() || reservations.hasChanged();
     }
 
     Claims claims(long atMs) {

@@ -1,13 +1,11 @@
 package dev.steppe.queue;
 
-import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.job.JobKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,36 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The waiters that have the same requirements, of which only the first few reserve. The work on reservations therefore
  * does not grow with the queue, and jobs that wait for one kind of node do not keep the others from reserving. Owned by
- * {@link ReservationTracker}.
+ * {@link Contenders}.
  */
 final class Competitors {
     final Key key;
-    /** Those that have planned, in the order of their last choice. */
+    /** In the order of their last choice. */
     List<Candidate> holders = new ArrayList<>();
-    /** Its part of {@link Holders#withNodes}. */
-    final TreeSet<Candidate> withNodes = new TreeSet<>(Candidate.ORDER);
 
-    /** The first candidate that has called for another choice; null while none is due. */
-    @Nullable
-    Cause unsettledBy;
-    /** Unique; orders those that are unsettled by equal positions. */
-    final long number;
-
-    private @Nullable Candidate firstHolder; // a cache
     private final Map<List<Object>, Line> lines = new LinkedHashMap<>();
-
-    /** The place of a candidate in {@link Waiter#ORDER}, which outlasts the candidate. */
-    record Cause(QueuePosition position, long evalId) implements Comparable<Cause> {
-        static Cause of(Candidate candidate) {
-            return new Cause(candidate.waiter.position, candidate.waiter.evalId);
-        }
-
-        @Override
-        public int compareTo(Cause other) {
-            int order = position.compareTo(other.position);
-            return order == 0 ? Long.compare(evalId, other.evalId) : order;
-        }
-    }
 
     /** An update has its own allocations to count on, so it competes alone. */
     record Key(
@@ -59,8 +35,8 @@ final class Competitors {
     /** The candidates of one partition that draw the same resources from the same accounts, by position. */
     static final class Line {
         final List<Account> accounts;
-        final TreeSet<Candidate> all = new TreeSet<>(Candidate.ORDER);
-        final TreeSet<Candidate> due = new TreeSet<>(Candidate.ORDER);
+        final TreeSet<Candidate> all = new TreeSet<>(Candidate.BY_POSITION);
+        final TreeSet<Candidate> due = new TreeSet<>(Candidate.BY_POSITION);
         private final List<Object> key;
         private int waiterCount;
 
@@ -85,14 +61,8 @@ final class Competitors {
         }
     }
 
-    Competitors(Key key, long number) {
+    Competitors(Key key) {
         this.key = key;
-        this.number = number;
-    }
-
-    /** Only while a choice is due. */
-    Cause cause() {
-        return Objects.requireNonNull(unsettledBy);
     }
 
     /** The line of a further waiter, which is no candidate yet. */
@@ -116,21 +86,8 @@ final class Competitors {
         }
     }
 
-    void setHolders(List<Candidate> chosen) {
-        holders = chosen;
-        firstHolder = null;
-    }
-
-    /** The first that holds nodes, or may; null if there is none. */
-    @Nullable
-    Candidate firstHolder() {
-        if (firstHolder == null || !firstHolder.isHolder || firstHolder.reservation.awaitsAccount()) {
-            firstHolder = holders.stream()
-                    .filter(holder -> holder.isHolder && !holder.reservation.awaitsAccount())
-                    .findFirst()
-                    .orElse(null);
-        }
-        return firstHolder;
+    boolean hasNodeHolder() {
+        return holders.stream().anyMatch(holder -> holder.booking.holdsNodes());
     }
 
     Collection<Line> lines() {

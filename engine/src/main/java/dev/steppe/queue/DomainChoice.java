@@ -95,7 +95,8 @@ final class DomainChoice {
         for (Map.Entry<Integer, NodeAmounts> node : taken.entrySet()) { // the order does not matter
             lack += node.getValue().lackOn(node.getKey(), parts.view());
         }
-        boolean isHeld = Arrays.stream(ordinals).anyMatch(waiter.heldCounts::containsKey);
+        boolean isHeld =
+                Arrays.stream(ordinals).anyMatch(ordinal -> horizon.previous().held(ordinal) != null);
         return new Option(nodes, isHome, missingCount, startMs, isHeld, lack);
     }
 

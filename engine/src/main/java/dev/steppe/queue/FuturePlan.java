@@ -41,7 +41,7 @@ final class FuturePlan {
     /** When the last slot of the latest search is free. */
     private long lastMs;
 
-    private SlotSearch.Margin margin = SlotSearch.Margin.NONE;
+    private boolean lacksSlots;
 
     /**
      * One planned allocation.
@@ -56,6 +56,10 @@ final class FuturePlan {
             Usage usage,
             NamedAmounts limits,
             @Nullable Allocation replaced) {
+        Slot on(int otherOrdinal) {
+            return new Slot(otherOrdinal, group, amounts, usage, limits, replaced);
+        }
+
         /** What it takes from the account beyond the part of the allocation that it replaces. */
         Usage growthOf(AccountId account) {
             Usage part = account.partOf(usage, limits);
@@ -98,9 +102,9 @@ final class FuturePlan {
         return isBehindOthers;
     }
 
-    /** What has to change before another search can find better {@link #slots}. */
-    SlotSearch.Margin margin() {
-        return margin;
+    /** Whether the nodes had fewer {@link #slots} than were wanted, as far as amounts tell. */
+    boolean lacksSlots() {
+        return lacksSlots;
     }
 
     /** See {@link PlanningBudget}. */
@@ -192,7 +196,7 @@ final class FuturePlan {
                 return List.of();
             }
             if (parts.reader().doAmountsDecide(waiter, ordinals, view)) {
-                margin = nodes == null ? search.margin() : margin;
+                lacksSlots = nodes == null && search.lacksSlots();
                 return ordinals.stream()
                         .map(ordinal -> slotOf(needs, ordinal, null))
                         .toList();

@@ -29,7 +29,6 @@ final class HolderChoice {
 
     private final Rivals rivals;
     private final int lowestPriority;
-    private final int holdersMax;
     private Shares.@Nullable Arena arena; // of all its candidates
     private final PriorityQueue<Cursor> cursors;
     private final Map<String, NodeAmounts> held = new HashMap<>(); // by namespace; look-up only
@@ -39,9 +38,7 @@ final class HolderChoice {
     /** Those of {@link #nodeHolderCount} that also need a quota or a limit. */
     private int withAccountsCount;
 
-    private int holdingCount;
     private int stepCount;
-    private @Nullable Cursor current;
 
     /** The next candidate of a line. */
     private final class Cursor implements Comparable<Cursor> {
@@ -54,8 +51,7 @@ final class HolderChoice {
             this.candidate = candidate;
             this.isOnlyDue = isOnlyDue;
             heldThen = heldBy(candidate);
-            NodeAmounts gain =
-                    candidate.holdsAnything() ? heldThen.minus(candidate.reservation.turnAmounts()) : heldThen;
+            NodeAmounts gain = candidate.holdsAnything() ? heldThen.minus(candidate.turnAmounts()) : heldThen;
             share = arena == null ? 0 : arena.share(candidate.namespace(), gain);
             stepCount++;
         }
@@ -69,8 +65,7 @@ final class HolderChoice {
         }
     }
 
-    HolderChoice(Competitors competitors, Rivals rivals, int lowestPriority, int holdersMax) {
-        this.holdersMax = holdersMax;
+    HolderChoice(Competitors competitors, Rivals rivals, int lowestPriority) {
         this.rivals = rivals;
         this.lowestPriority = lowestPriority;
         List<Cursor> first = new ArrayList<>();
@@ -87,27 +82,49 @@ final class HolderChoice {
         return held.isEmpty() ? NodeAmounts.NONE : held.getOrDefault(candidate.namespace(), NodeAmounts.NONE);
     }
 
-    /** The next candidate that may reserve; null if there is none. The one before must have planned by now. */
-    @Nullable
-    Candidate next() {
-        if (current != null) {
-            pass(current);
-            current = null;
-        }
-        while (!cursors.isEmpty() && holdingCount < holdersMax) {
+    /** The candidates that reserve. */
+    List<Candidate> holders() {
+        while (!cursors.isEmpty()) {
             Cursor cursor = cursors.remove();
             Candidate candidate = cursor.candidate;
             if (!cursor.heldThen.equals(heldBy(candidate))) {
                 cursors.add(new Cursor(candidate, cursor.isOnlyDue));
             } else if (mayReserve(candidate)) {
-                if (!isBehindAnAccount(candidate)) {
-                    current = cursor;
-                    return candidate;
-                }
+                take(cursor);
             } else if (nodeHolderCount >= HOLDERS_WHEN_DUE) {
                 cursors.clear();
             } else if (!candidate.isDue) {
                 advance(candidate, true);
+            }
+        }
+        return holders;
+    }
+
+    /** A candidate that awaits an account takes no place, and holds up its line. */
+    private void take(Cursor cursor) {
+        Candidate candidate = cursor.candidate;
+        Account account = candidate.booking.holdsNodes() ? null : awaitedAccountOf(candidate);
+        if (account != null) {
+            awaited.add(account);
+            return;
+        }
+        holders.add(candidate);
+        if (candidate.awaitsAccount()) {
+            return;
+        }
+        nodeHolderCount++;
+        withAccountsCount += candidate.line.accounts.isEmpty() ? 0 : 1;
+        if (rivals.hasShares()) {
+            held.put(candidate.namespace(), heldBy(candidate).plus(candidate.shareAmounts()));
+        }
+        advance(candidate, cursor.isOnlyDue);
+    }
+
+    /** An account of the candidate for which a holder ahead waits; null if there is none. */
+    static @Nullable Account awaitedAccountOf(Candidate candidate) {
+        for (Account account : candidate.line.accounts) {
+            if (account.isAwaitedBefore(candidate.waiter, candidate.booking.precedence())) {
+                return account;
             }
         }
         return null;
@@ -131,52 +148,11 @@ final class HolderChoice {
                 && candidate.line.accounts.isEmpty();
     }
 
-    /** One waiting holder keeps later jobs from an account; more would only cost plans. */
-    private boolean isBehindAnAccount(Candidate candidate) {
-        if (!candidate.needsPlan && !candidate.reservation.awaitsAccount()) {
-            return false;
-        }
-        for (Account account : candidate.line.accounts) {
-            if (account.isAwaitedBefore(candidate.waiter, candidate.reservation.precedence())) {
-                awaited.add(account);
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private void pass(Cursor cursor) {
-        Candidate candidate = cursor.candidate;
-        if (candidate.line.all.contains(candidate)) { // Else it has turned out to be unplaceable.
-            holders.add(candidate);
-            if (candidate.reservation.awaitsAccount()) {
-                return;
-            }
-            nodeHolderCount++;
-            withAccountsCount += candidate.line.accounts.isEmpty() ? 0 : 1;
-            holdingCount += candidate.holdsAnything() ? 1 : 0;
-            if (rivals.hasShares()) {
-                held.put(candidate.namespace(), heldBy(candidate).plus(candidate.reservation.shareAmounts()));
-            }
-        }
-        advance(candidate, cursor.isOnlyDue);
-    }
-
     private void advance(Candidate candidate, boolean isOnlyDue) {
         Candidate next = (isOnlyDue ? candidate.line.due : candidate.line.all).higher(candidate);
         if (next != null) {
             cursors.add(new Cursor(next, isOnlyDue));
         }
-    }
-
-    /** The candidates that have planned so far, and were not unplaceable. */
-    List<Candidate> holders() {
-        return holders;
-    }
-
-    /** How many of the {@link #holders} hold nodes. */
-    int holdingCount() {
-        return holdingCount;
     }
 
     /** The accounts that have kept a candidate from reserving. */

@@ -20,13 +20,20 @@ import java.util.Set;
  * The {@link Calendar} as one waiter sees it at {@code nowMs}, with what is promised to the holders ahead of it.
  *
  * <p>A holder ahead counts as if it had its part of a node from now until its planned end. So the waiter never plans
- * into a gap before that holder; a job that fits into one gets there by backfilling. A waiter that reserves only for
- * its share follows no other holder: the shares will be others by then.
+ * into a gap before that holder; a job that fits into one gets there by backfilling.
  *
- * @param gainsShare whether only other namespaces count on nodes: capacity of its own would not raise its share
+ * @param previous the waiter's booking before this one
+ * @param unknown what keeps the waiter from slots without a known start
  * @param rivals namespaces that may take back what they free, as that lowers their share; the waiter's is ignored
  */
-record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueueParts parts, long nowMs) {
+record Horizon(
+        Waiter waiter,
+        Booking previous,
+        Booking.Terms terms,
+        UnknownStarts unknown,
+        Set<String> rivals,
+        QueueParts parts,
+        long nowMs) {
     /** Which allocations of other jobs a waiter counts on; each includes the ones before. */
     enum Reach {
         BATCH,
@@ -44,16 +51,27 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
      */
     record Opening(long startMs, long afterMs, NodeAmounts beside, long notBeforeMs) {}
 
-    Waiter waiter() {
-        return holder.waiter;
-    }
-
     Precedence precedence() {
-        return holder.reservation.precedence();
+        return terms.precedence();
     }
 
     Reach reach() {
-        return holder.reach;
+        return terms.reach();
+    }
+
+    /** The same calendar with or without the ends of the waiter's own namespace. */
+    Horizon gainingShare(boolean gainsShare) {
+        if (gainsShare == terms.gainsShare()) {
+            return this;
+        }
+        Booking.Terms other = new Booking.Terms(terms.precedence(), terms.reach(), terms.mayFollow(), gainsShare);
+        return new Horizon(waiter, previous, other, unknown, rivals, parts, nowMs);
+    }
+
+    /** The highest priority that the waiter may evict; less than 1 if it may evict nothing. */
+    int victimPriorityMax() {
+        return PreemptionSearch.victimPriorityMax(
+                waiter.demands.getFirst().lane.reclaim().priority());
     }
 
     Calendar calendar() {
@@ -82,11 +100,12 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
         if (mayEndServices && calendar.mayRunOn(waiter().job, ordinal)) {
             return common.with(this::endMs);
         }
-        if (!(gainsShare && common.mayHaveAnyOf(waiter().job.namespace()))
+        if (!(terms.gainsShare() && common.mayHaveAnyOf(waiter().job.namespace()))
                 && !(reach() != Reach.BATCH && common.hasLasting())) {
             return common;
         }
-        return common.variant(reach(), priority(), gainsShare ? waiter().job.namespace() : "", this::endMs);
+        return common.variant(
+                reach(), priority(), terms.gainsShare() ? waiter().job.namespace() : "", this::endMs);
     }
 
     /** When {@code need} is free on the node at the latest. */
@@ -133,7 +152,7 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
     Usage lastingWithHolders(Account account) {
         Usage sum = lasting(account.id);
         Usage ahead = account.reservedBefore(precedence());
-        if (!holder.hasOutranked || ahead.equals(Usage.NONE)) {
+        if (!terms.mayFollow() || ahead.equals(Usage.NONE)) {
             return sum.plus(ahead);
         }
         for (Account.Reserved other : account.reserved()) {
@@ -146,7 +165,7 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
 
     /** Whether the waiter may plan to start after a holder ahead that ends then. */
     boolean mayFollow(long endMs) {
-        return endMs < Ending.NEVER && holder.hasOutranked;
+        return endMs < Ending.NEVER && terms.mayFollow();
     }
 
     /** Whether a rival may take back what the allocation frees. */
@@ -156,7 +175,7 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
     }
 
     private long endMs(Ending ending) {
-        if (gainsShare && ending.job().namespace().equals(waiter().job.namespace())) {
+        if (terms.gainsShare() && ending.job().namespace().equals(waiter().job.namespace())) {
             return Ending.NEVER;
         }
         return ending.endMs() == Ending.NEVER && mayEnd(ending) ? Ending.SOME_TIME : ending.endMs();
@@ -170,8 +189,7 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
             AllocationCursor live = Objects.requireNonNull(view.cursorAt(ending.id()));
             return waiter().replaces() && (job == null || !live.origin().isOf(job));
         }
-        int priority = waiter().demands.get(0).lane.reclaim().priority();
-        boolean isEvictable = priority != 0 && ending.priority() <= PreemptionSearch.victimPriorityMax(priority);
+        boolean isEvictable = ending.priority() <= victimPriorityMax();
         return (reach() != Reach.BATCH && isEvictable)
                 || (reach() == Reach.SERVICES && (job == null || job.spec().type() == JobType.SERVICE));
     }

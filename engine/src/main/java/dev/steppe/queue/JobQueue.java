@@ -57,6 +57,9 @@ public final class JobQueue {
     private CapacityMatcher.@Nullable Indexes indexes;
     private @Nullable QueueView published;
     private @Nullable PastUse pastUse; // null while it does not count
+    /** What the next matcher goes on from. */
+    private Schedule schedule = Schedule.NONE;
+
     private QueuePolicy policy = QueuePolicy.NONE;
     private int lowestArrival = Integer.MAX_VALUE;
     /** The namespaces whose jobs may have asked for a higher time limit. Each change makes a new set. */
@@ -84,10 +87,16 @@ public final class JobQueue {
         matcher = null;
         pastUse = null;
         published = null;
+        schedule = Schedule.NONE;
         holds.reset(newView);
         if (newView != null) {
             readSettings(newView);
         }
+    }
+
+    /** After {@link #reset}: the jobs that are added before the next {@link #dispatch} keep these reservations. */
+    public void resume(Schedule earlier) {
+        schedule = earlier;
     }
 
     /** Returns whether past use was read anew. */
@@ -308,7 +317,8 @@ public final class JobQueue {
 
     /**
      * The first log time at which {@link #dispatch} may decide otherwise although no view has come; Long.MAX_VALUE =
-     * never. A forecast skips the time in between, so every rule that reads the time has to count here.
+     * never. A forecast skips the time in between, so every rule that reads the time has to count here, or in
+     * {@link Schedule#renewalMs}.
      */
     public long nextDeadlineMs() {
         return matcher == null || waiters.isEmpty() ? Long.MAX_VALUE : matcher.nextDeadlineMs();
@@ -329,6 +339,7 @@ public final class JobQueue {
         if (waiters.isEmpty()) {
             indexes = matcher == null ? null : indexes;
             lowestArrival = Integer.MAX_VALUE;
+            schedule = Schedule.NONE;
             extendingNamespaces = extensions.isEmpty() ? Set.of() : extendingNamespaces;
             published = holds.viewOfTheirOwn();
             wakeExtensions(Claims.NONE, nowMs);
@@ -342,7 +353,7 @@ public final class JobQueue {
         if (matcher == null) {
             indexes = indexes == null ? new CapacityMatcher.Indexes() : indexes;
             matcher = new CapacityMatcher(
-                    current, new CapacityMatcher.Context(waiters, wake, checks, indexes, pastUse), nowMs);
+                    current, new CapacityMatcher.Context(waiters, wake, checks, indexes, pastUse, schedule), nowMs);
             matcher.onHolds(holds.byOrdinal(), holds.ordinals());
             published = null;
         }
@@ -352,7 +363,8 @@ public final class JobQueue {
                 || holds.isOwnView(published)
                 || published.view().index() != current.index()
                 || matcher.haveClaimsChanged()) {
-            published = new QueueView(current, matcher.claims(nowMs).beside(holds.byOrdinal()));
+            schedule = matcher.schedule();
+            published = new QueueView(current, matcher.claims(nowMs).beside(holds.byOrdinal()), schedule);
         }
         if (!extensions.isEmpty() && !matcher.hasBacklog()) { // Else a reservation may be missing that is due.
             wakeExtensions(published.claims(), nowMs);

@@ -181,7 +181,7 @@ final class Offers {
      */
     private boolean grantOwnNodes(Demand demand, NodeOffering current) {
         Waiter waiter = demand.waiter;
-        Set<Integer> own = reservations.nodesOf(waiter);
+        List<Integer> own = reservations.nodesOf(waiter);
         boolean isWhole = demand.isAllAtOnce() ? waiter.topology.isNone() : demand.count == 1;
         if (own.isEmpty() || !isWhole || waiter.replaces() || demand.isOnEveryNode() || demand.needs == null) {
             return false;

@@ -2,16 +2,21 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.Precedence;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.planner.PlannerConfig;
+import dev.steppe.queue.Booking.Search;
+import dev.steppe.queue.Booking.Terms;
+import dev.steppe.queue.FuturePlan.Slot;
 import dev.steppe.queue.Horizon.Reach;
+import dev.steppe.state.StateView;
 import java.util.List;
-import java.util.Set;
-import java.util.SortedSet;
+import java.util.Objects;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the reservation of one candidate: against whom it reserves, for how many allocations, and on which ends it
- * counts. Owned by {@link ReservationTracker}.
+ * Searches the slots of one holder: against whom it reserves, for how many allocations, and on which ends it counts.
+ * Owned by {@link ReservationTracker}.
  *
  * <p>A waiter counts on the end of other jobs' services last: from when it has waited for {@code After}, for ten times
  * as long but at most an hour, and again whenever a service is stopped. System jobs count only as victims. Cores and
@@ -20,15 +25,25 @@ import java.util.function.IntPredicate;
 final class ReservationPlanner {
     /** Services are waited for only this many times as long as {@code After}, unless one is stopped meanwhile. */
     static final int SERVICE_WAIT_FACTOR = 10;
+
     /** Nothing says that a service will ever stop, and the held capacity is idle meanwhile. */
     static final long SERVICE_WAIT_MAX_MS = 3_600_000;
+
+    /** For so long a holder keeps its slots while one of its nodes is away, which is enough for a reboot. */
+    static final long NODE_WAIT_MS = 300_000;
 
     private final QueueParts parts;
     private final Rivals rivals;
     private final PlanningBudget budget;
-    private long lastTurn;
-    private long serviceStopMs;
-    private long nowMs;
+
+    /** The lowest priority that has wanted capacity. Nodes are reserved by priority only against a lower one. */
+    int lowestPriority = Integer.MAX_VALUE;
+
+    /** Log time at which a service was last stopped. */
+    long serviceStopMs;
+
+    /** {@code isBehindOthers}: whether there might be slots but for the holders ahead. */
+    private record Found(Horizon horizon, List<Slot> slots, boolean lacksSlots, boolean isBehindOthers) {}
 
     ReservationPlanner(QueueParts parts, Rivals rivals, PlanningBudget budget) {
         this.parts = parts;
@@ -36,142 +51,144 @@ final class ReservationPlanner {
         this.budget = budget;
     }
 
-    /** Plans at this log time from now on. */
-    void at(long newNowMs) {
-        nowMs = newNowMs;
+    /** The calendar as the holder's present booking sees it. */
+    Horizon horizonOf(Candidate holder, long nowMs) {
+        return horizonOf(holder, holder.booking.terms(), UnknownStarts.NONE, nowMs);
     }
 
-    /** A service was stopped in the current view. */
-    void onServiceStop() {
-        serviceStopMs = parts.view().logTimeMs();
+    private Horizon horizonOf(Candidate holder, Terms terms, UnknownStarts unknown, long nowMs) {
+        return new Horizon(holder.waiter, holder.booking, terms, unknown, rivals.namespaces(), parts, nowMs);
     }
 
     /**
-     * Replaces the candidate's reservation. Returns false if nothing can come free for it, whatever the jobs ahead
-     * hold.
+     * The holder's next booking; null if nothing can come free for it, whatever the jobs ahead hold.
+     *
+     * @param withUnknownStart the holders ahead that hold nodes without a known start
      */
-    boolean plan(Candidate candidate, int lowestPriority) {
-        Waiter waiter = candidate.waiter;
-        JobReservation reservation = candidate.reservation;
-        boolean goesOn = candidate.holdsAnything() && candidate.plannedFor == waiter.allocationCount();
-        if (!goesOn) {
-            reservation.forgetPromises();
+    @Nullable
+    Booking search(Candidate holder, List<Candidate> withUnknownStart, long nowMs) {
+        Booking previous = holder.booking;
+        long nodeWaitEndMs = previous.search().isNodeAway() ? previous.search().expiryMs() : nowMs + NODE_WAIT_MS;
+        if (nowMs < nodeWaitEndMs && awaitsNode(holder, nowMs)) {
+            return previous.with(previous.search().awaitingNodeUntil(nodeWaitEndMs));
         }
-        reservation.setPrecedence(precedenceOf(candidate, goesOn));
-        boolean gainsShare = rivals.isBelow(candidate, NodeAmounts.NONE);
-        int count = turnCount(candidate, gainsShare, lowestPriority);
-        IntPredicate isForShare = goesOn && candidate.hasOutranked ? nodesForShare(reservation) : ordinal -> true;
-        candidate.hasOutranked = candidate.outranks(lowestPriority);
+
         long readBefore = parts.calendar().readCount();
-        List<FuturePlan.Slot> slots = List.of();
-        boolean isBehindOthers = false;
+        UnknownStarts unknown =
+                holder.isDue ? UnknownStarts.aheadOf(holder.waiter, withUnknownStart, parts) : UnknownStarts.NONE;
+        budget.spend(holder.isDue && !withUnknownStart.isEmpty() ? parts.view().nodeCount() / 4 : 0);
+        Found found = find(holder, holder.isDue, unknown, nowMs);
+        boolean isBarred = !unknown.isNone() && found.isBehindOthers;
+        if (isBarred
+                && found.slots.isEmpty()
+                && (holder.waiter.position.priority() > lowestPriority || rivals.hasTurn(holder))) {
+            found = find(holder, false, UnknownStarts.NONE, nowMs);
+        }
+        budget.spend(BookingDraft.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
+        if (found.slots.isEmpty() && !found.isBehindOthers && !isBarred) {
+            return null;
+        }
+
+        Terms terms = found.horizon.terms();
+        Search search = new Search(
+                holder.waiter.allocationCount(),
+                found.slots.size(),
+                found.lacksSlots,
+                isBarred ? withUnknownStart.size() : 0,
+                holder.isDue,
+                terms.reach() == Reach.SERVICES ? serviceWaitEndMs(holder) + 1 : Long.MAX_VALUE,
+                false);
+        BookingDraft draft = new BookingDraft(found.horizon);
+        Booking next = draft.take(found.slots, terms, search, holder.goesOn());
+        budget.spend(draft.units());
+        return next;
+    }
+
+    /** A job that has waited for long must not start over because a node has missed some heartbeats. */
+    private boolean awaitsNode(Candidate holder, long nowMs) {
+        Booking booking = holder.booking;
+        return nowMs - holder.waiter.sinceMs >= BookingDraft.LONG_WAIT_MS
+                && holder.goesOn()
+                && booking.holdsNodes()
+                && booking.count() == booking.search().foundCount()
+                && booking.nodes().stream()
+                        .anyMatch(node -> parts.view().nodeAt(node.ordinal()).status() != NodeStatus.READY);
+    }
+
+    /** Counts on as few kinds of ends as possible. A job below its share first counts only on other namespaces. */
+    private Found find(Candidate holder, boolean byAge, UnknownStarts unknown, long nowMs) {
+        Precedence before = holder.booking.precedence();
+        Precedence precedence =
+                new Precedence(before.job(), before.position(), byAge, before.yieldsTo(), before.turn());
+        boolean mayFollow = holder.outranks(lowestPriority);
+        boolean isBelowShare = rivals.isBelow(holder, NodeAmounts.NONE);
+        int count = turnCount(holder, isBelowShare);
+        Found found = null;
         for (Reach reach : Reach.values()) {
-            if (!slots.isEmpty() || !mayCountOn(reach, candidate)) {
+            if (found != null && (!found.slots.isEmpty() || !mayCountOn(reach, holder, byAge, nowMs))) {
                 continue;
             }
-            candidate.reach = reach;
-            if (gainsShare) {
-                FuturePlan gain = new FuturePlan(horizonOf(candidate, true));
-                slots = gain.slots(count);
-                reservation.setMargin(gain.margin());
-                budget.spend(gain.units());
-            }
-            candidate.gainsShare = slots.stream().anyMatch(slot -> isForShare.test(slot.ordinal()));
-            if (!candidate.gainsShare) {
-                FuturePlan any = new FuturePlan(horizonOf(candidate, false));
-                slots = any.slots(count);
-                reservation.setMargin(any.margin());
-                isBehindOthers = any.isBehindOthers();
-                budget.spend(any.units());
+            Horizon horizon = horizonOf(holder, new Terms(precedence, reach, mayFollow, false), unknown, nowMs);
+            found = isBelowShare ? find(horizon.gainingShare(true), count) : null;
+            if (found == null || found.slots.stream().map(Slot::ordinal).noneMatch(nodesForShare(holder)::test)) {
+                found = find(horizon, count);
             }
         }
-        candidate.plannedFor = waiter.allocationCount();
-        budget.spend(reservation.take(slots, horizonOf(candidate, false)));
-        budget.spend(JobReservation.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
-        return !slots.isEmpty() || isBehindOthers;
+        return Objects.requireNonNull(found);
+    }
+
+    private Found find(Horizon horizon, int count) {
+        FuturePlan plan = new FuturePlan(horizon);
+        List<Slot> slots = plan.slots(count);
+        budget.spend(plan.units());
+        return new Found(horizon, slots, plan.lacksSlots(), plan.isBehindOthers());
     }
 
     /**
      * The nodes on which a waiter that gets nothing may still go for a better share. It does not leave its nodes for
      * that, and does not insist on those that it has lost: either way it would start over again and again.
      */
-    private static IntPredicate nodesForShare(JobReservation reservation) {
-        LostNodes lost = reservation.lostNodes();
-        Set<Integer> held = reservation.nodes();
-        boolean isFree = held.stream().allMatch(lost::contains);
-        return ordinal -> !lost.contains(ordinal) && (isFree || held.contains(ordinal));
-    }
-
-    /** Gives back all that the candidate holds. */
-    void empty(Candidate candidate) {
-        budget.spend(candidate.reservation.take(List.of(), horizonOf(candidate, false)));
-    }
-
-    /** Corrects against which namespaces the holder holds, after the latest changes of their use. */
-    void followShares(Candidate holder) {
-        Precedence before = holder.reservation.precedence();
-        SortedSet<String> yieldsTo = before.yieldsTo();
-        if (yieldsTo != null && holder.holdsAnything()) {
-            SortedSet<String> after = rivals.yieldsAfterChanges(holder, yieldsTo);
-            holder.reservation.setPrecedence(
-                    new Precedence(before.job(), before.position(), before.byAge(), after, before.turn()));
+    private IntPredicate nodesForShare(Candidate holder) {
+        Booking booking = holder.booking;
+        if (!holder.goesOn() || !booking.terms().mayFollow()) {
+            return _ -> true;
         }
+        StateView view = parts.view();
+        IntPredicate isLost = ordinal -> booking.times().lost().indexOf(ordinal, view) != LostNodes.NEVER_LOST;
+        boolean isFree = booking.heldOrdinals().stream().allMatch(isLost::test);
+        return ordinal -> !isLost.test(ordinal) && (isFree || booking.on(ordinal) != null);
     }
 
-    /** The holder yields as a new one would, without a margin. Returns whether that is a change. */
-    boolean takePresentShares(Candidate holder) {
-        Precedence before = holder.reservation.precedence();
-        Precedence after =
-                new Precedence(before.job(), before.position(), before.byAge(), rivals.yieldsOf(holder), before.turn());
-        holder.reservation.setPrecedence(after);
-        return !after.equals(before);
-    }
-
-    /** A holder keeps its turn while it {@code goesOn} waiting for the same allocations. */
-    private Precedence precedenceOf(Candidate candidate, boolean goesOn) {
-        Waiter waiter = candidate.waiter;
-        Precedence before = candidate.reservation.precedence();
-        long turn = goesOn ? before.turn() : rivals.hasShares() ? ++lastTurn : Precedence.NO_TURN;
-        // A holder of accounts alone has followed only the rivals for these.
-        SortedSet<String> yieldsTo =
-                goesOn && !candidate.reservation.awaitsAccount() ? before.yieldsTo() : rivals.yieldsOf(candidate);
-        return new Precedence(waiter.job, waiter.position, candidate.isDue, yieldsTo, turn);
-    }
-
-    private boolean mayCountOn(Reach reach, Candidate candidate) {
+    private boolean mayCountOn(Reach reach, Candidate holder, boolean byAge, long nowMs) {
         return reach == Reach.SERVICES
-                ? candidate.isDue && nowMs <= serviceWaitEndMs(candidate)
-                : reach == Reach.BATCH || candidate.lane.reclaim().priority() != 0;
+                ? byAge && nowMs <= serviceWaitEndMs(holder)
+                : holder.lane.reclaim().priority() != 0;
     }
 
-    /** For a candidate that is due. */
-    long serviceWaitEndMs(Candidate candidate) {
-        long afterMs = Math.max(1_000, candidate.dueMs - candidate.waiter.sinceMs);
-        return Math.max(candidate.dueMs, serviceStopMs) + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
-    }
-
-    Horizon horizonOf(Candidate candidate, boolean gainsShare) {
-        return new Horizon(candidate, gainsShare, rivals.namespaces(), parts, nowMs);
+    /** For a holder that is due. */
+    private long serviceWaitEndMs(Candidate holder) {
+        long afterMs = Math.max(1_000, holder.dueMs - holder.waiter.sinceMs);
+        return Math.max(holder.dueMs, serviceStopMs) + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
     }
 
     /** For how many allocations it reserves: with shares, those that it gets before it is another's turn. */
-    private int turnCount(Candidate candidate, boolean isBelowShare, int lowestPriority) {
-        Demand first = candidate.waiter.demands.get(0);
-        int wantedCount = candidate.waiter.allocationCount();
+    private int turnCount(Candidate holder, boolean isBelowShare) {
+        Demand first = holder.waiter.demands.getFirst();
+        int wantedCount = holder.waiter.allocationCount();
         if (first.isAllAtOnce()) {
             return wantedCount;
         }
         int countMax = Math.min(wantedCount, PlannerConfig.DEFAULT.rowsMax());
         if (!isBelowShare) {
             // It is another's turn, but it still holds against lower priorities.
-            boolean isLowest = candidate.waiter.position.priority() <= lowestPriority;
+            boolean isLowest = holder.waiter.position.priority() <= lowestPriority;
             return (isLowest && rivals.namespaces().size() > 1) ? 1 : countMax;
         }
         int low = 1;
         int high = countMax;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (rivals.isBelow(candidate, first.shareAmounts().times(middle))) {
+            if (rivals.isBelow(holder, first.shareAmounts().times(middle))) {
                 low = middle + 1;
             } else {
                 high = middle;

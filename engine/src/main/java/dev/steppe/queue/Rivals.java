@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The namespaces that have waiters, and how the share of a candidate compares with theirs. Without weights there are no
@@ -22,9 +21,6 @@ final class Rivals {
     private final Set<String> changed = new TreeSet<>();
     private final Set<String> arrived = new TreeSet<>();
     private final Map<Shares.Arena, Extremes> extremes = new HashMap<>(); // look-up only
-
-    /** The namespaces to which a holder yields whatever the shares, until these change; look-up only. */
-    private final Map<Candidate, Set<String>> concessions = new HashMap<>();
 
     private Set<String> extending = Set.of();
 
@@ -62,7 +58,7 @@ final class Rivals {
         boolean isGone = hasShares()
                 && waiterCounts.computeIfPresent(namespace, (_, count) -> count == 1 ? null : count - 1) == null;
         if (isGone) {
-            forgetExtremes();
+            onUse(namespace);
         }
         return isGone;
     }
@@ -100,20 +96,9 @@ final class Rivals {
         return !changed.isEmpty();
     }
 
-    /** The namespaces whose use has changed; read-only. */
-    Set<String> changed() {
-        return changed;
-    }
-
     void clearChanges() {
         changed.clear();
         arrived.clear();
-        concessions.clear();
-    }
-
-    /** The holder yields to the namespace until {@link #clearChanges}, even if its own share is the smaller one. */
-    void concede(Candidate holder, String namespace) {
-        concessions.computeIfAbsent(holder, _ -> new TreeSet<>()).add(namespace);
     }
 
     /** Only with weights. */
@@ -180,15 +165,11 @@ final class Rivals {
         }
     }
 
-    /** The rivals whose turn comes no later than that of the candidate; null without weights. */
-    @Nullable
+    /** The rivals whose turn comes no later than that of the candidate. Only with weights. */
     SortedSet<String> yieldsOf(Candidate candidate) {
-        if (!hasShares()) {
-            return null;
-        }
         Shares.Arena arena = arenaOf(candidate);
         long own = arena.share(candidate.namespace());
-        SortedSet<String> yields = new TreeSet<>(concessions.getOrDefault(candidate, Set.of()));
+        SortedSet<String> yields = new TreeSet<>();
         for (String rival : waiterCounts.keySet()) {
             if (arena.share(rival) <= own && !rival.equals(candidate.namespace())) {
                 yields.add(rival);
@@ -205,24 +186,21 @@ final class Rivals {
         Shares.Arena arena = arenaOf(holder);
         String namespace = holder.namespace();
         long own = arena.share(namespace);
-        Set<String> compared = changed.contains(namespace) ? waiterCounts.keySet() : changed;
-        boolean isAwaiting = holder.reservation.awaitsAccount();
         TreeSet<String> after = null;
-        for (String rival : compared) {
-            if (rival.equals(namespace) || (isAwaiting && !holder.reservation.concerns(rival))) {
-                continue;
-            }
-            boolean hasYielded = before.contains(rival);
-            boolean yields = arena.share(rival) <= own
-                    && (hasYielded
-                            || arrived.contains(rival)
-                            || (waiterCounts.containsKey(rival) && regainsTurn(rival, holder, arena)));
-            if (yields != hasYielded) {
-                after = after == null ? new TreeSet<>(before) : after;
-                if (yields) {
-                    after.add(rival);
-                } else {
-                    after.remove(rival);
+        for (Set<String> compared : changed.contains(namespace) ? List.of(changed, namespaces()) : List.of(changed)) {
+            for (String rival : compared) {
+                boolean hasYielded = before.contains(rival);
+                boolean yields = !rival.equals(namespace)
+                        && waiterCounts.containsKey(rival)
+                        && arena.share(rival) <= own
+                        && (hasYielded || arrived.contains(rival) || regainsTurn(rival, holder, arena));
+                if (yields != hasYielded) {
+                    after = after == null ? new TreeSet<>(before) : after;
+                    if (yields) {
+                        after.add(rival);
+                    } else {
+                        after.remove(rival);
+                    }
                 }
             }
         }

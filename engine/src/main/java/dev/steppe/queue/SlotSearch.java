@@ -49,22 +49,8 @@ final class SlotSearch {
     private int reservedCount;
 
     private long units;
-    private Margin margin = Margin.NONE;
-
-    /**
-     * What has to change before another search can find better slots.
-     *
-     * @param lateCount so many more slots must be free before the start, or it stays
-     * @param hasBusySpare whether a slot that is not held is free in time, and could replace one that becomes idle
-     * @param lacksSlots whether the nodes had fewer slots than were wanted, so that a further one helps however late
-     */
-    record Margin(int lateCount, boolean hasBusySpare, boolean lacksSlots) {
-        /** Any change may help. */
-        static final Margin NONE = new Margin(1, true, false);
-
-        /** Any further slot helps. */
-        static final Margin SHORT = new Margin(1, true, true);
-    }
+    private boolean lacksSlots;
+    private boolean isBarred;
 
     /**
      * Slot {@code number}, from 1, of a node.
@@ -124,22 +110,17 @@ final class SlotSearch {
             chosen.add(takeNext());
         }
         lastMs = chosen.isEmpty() ? Ending.NEVER : chosen.get(chosen.size() - 1).startMs;
-        margin = chosen.size() < count ? Margin.SHORT : Margin.NONE;
+        lacksSlots = chosen.size() < count;
         boolean needsAll = demand.isAllAtOnce() && !needs.isOnePerNode() && !demand.waiter.replaces();
-        isBehindOthers = reservedCount >= (needsAll ? Math.max(1, count - chosen.size()) : 1);
+        isBehindOthers =
+                (isBarred && lacksSlots) || reservedCount >= (needsAll ? Math.max(1, count - chosen.size()) : 1);
         boolean startsAtOnce = demand.isAllAtOnce() && demand.waiter.demands.size() == 1;
         if (startsAtOnce && chosen.size() == count && lastMs > horizon.nowMs() && lastMs < Ending.SOME_TIME) {
-            int lateCount = 0;
-            for (Offer offer : chosen) {
-                lateCount += offer.startMs == lastMs ? 1 : 0;
-            }
             // Twice the count is enough to replace every slot that is earlier.
             while (chosen.size() < 2 * count && !offers.isEmpty() && offers.peek().startMs <= lastMs) {
                 chosen.add(takeNext());
             }
             chosen.sort(Comparator.comparingLong(offer -> -offer.startMs)); // stable
-            boolean hasBusySpare = chosen.size() > count && chosen.get(count).startMs > horizon.nowMs();
-            margin = new Margin(lateCount, hasBusySpare, false);
             offers.addAll(chosen.subList(count, chosen.size()));
             chosen = chosen.subList(0, count);
         }
@@ -148,9 +129,9 @@ final class SlotSearch {
         return ordinals;
     }
 
-    /** What has to change before another search can find better {@link #slots}. */
-    Margin margin() {
-        return margin;
+    /** Whether the nodes had fewer {@link #slots} than were wanted. */
+    boolean lacksSlots() {
+        return lacksSlots;
     }
 
     /** Further nodes that could take an allocation, after {@link #slots}. */
@@ -195,11 +176,15 @@ final class SlotSearch {
         if (opening.startMs() == Ending.NEVER) {
             return null;
         }
-        Map<Integer, Integer> held = demand.waiter.heldCounts;
-        boolean isOwn = !held.isEmpty() && number <= held.getOrDefault(ordinal, 0);
+        if (opening.startMs() == Ending.SOME_TIME && horizon.unknown().bar(ordinal, need, horizon)) {
+            isBarred = true;
+            return null;
+        }
+        NodeBooking own = horizon.previous().held(ordinal);
+        boolean isOwn = own != null && number <= own.slots().size();
         long lostIndex = opening.startMs() < Ending.SOME_TIME
                 ? LostNodes.NEVER_LOST
-                : horizon.holder().reservation.lostNodes().indexOf(ordinal);
+                : horizon.previous().times().lost().indexOf(ordinal, parts.view());
         return new Offer(ordinal, number, opening.startMs(), opening.afterMs() != 0, lostIndex, isOwn, lack);
     }
 
@@ -220,7 +205,7 @@ final class SlotSearch {
 
     /** Whether a job behind the waiter holds the node, and would have to start over if the waiter took it. */
     private boolean isReservedBehind(int ordinal, List<Reservation> ahead) {
-        int ownCount = horizon.holder().reservation.nodes().contains(ordinal) ? 1 : 0;
+        int ownCount = horizon.previous().held(ordinal) != null ? 1 : 0;
         return parts.claims().reservationsOn(ordinal).size() > ahead.size() + ownCount;
     }
 
@@ -266,7 +251,7 @@ final class SlotSearch {
         }
         List<Offer> first = new ArrayList<>();
         for (int i = 0; i < keyCount; i++) {
-            boolean isRead = i < nearCount || demand.waiter.heldCounts.containsKey((int) keys[i]);
+            boolean isRead = i < nearCount || horizon.previous().held((int) keys[i]) != null;
             Offer offer = isRead ? offerOf((int) keys[i], 1, (int) (keys[i] >>> Integer.SIZE)) : null;
             if (offer != null) {
                 first.add(offer);

@@ -12,7 +12,6 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A job in the queue: its blocked evaluation, its demands and its claims. Owned by {@link JobQueue}. */
@@ -41,8 +40,6 @@ final class Waiter {
 
     final List<ClaimTable.Grant> grants = new ArrayList<>();
 
-    /** The slots of its latest reservation by ordinal, which the next one prefers, also after a change of settings. */
-    Map<Integer, Integer> heldCounts = Map.of();
     /** The number of the last {@link FleetRoom} that was too small for this all-at-once job. */
     long refusedRound = -1;
 

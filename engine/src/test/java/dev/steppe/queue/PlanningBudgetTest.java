@@ -1,10 +1,10 @@
 package dev.steppe.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
-import java.util.stream.Stream;
+import dev.steppe.queue.PlanningBudget.Extra;
 import org.junit.jupiter.api.Test;
 
 /** Planning gets a tenth of the time, however much there is to plan. */
@@ -63,35 +63,24 @@ final class PlanningBudgetTest {
     }
 
     @Test
-    void takesSidePlacesAwayOnlyForADebtAndOnlyWithAChange() {
+    void extraWorkUsesSpareCreditAndThenOnlyItsOwnAllowance() {
         budget.beginCycle(0, 200);
-        assertEquals(0, budget.sideHoldersMax(true), "all places go by order");
+        budget.charge(Extra.GAIN, 20_500);
+        assertTrue(budget.allows(Extra.GAIN));
 
-        budget.spend(500_000);
-        budget.holdersMax(true);
-        assertEquals(16, budget.sideHoldersMax(true));
+        budget.spend(150_000);
 
-        budget.spend(5_000);
-        assertEquals(16, budget.sideHoldersMax(false));
-        assertEquals(6, budget.sideHoldersMax(true));
+        assertFalse(budget.allows(Extra.GAIN));
+        assertTrue(budget.allows(Extra.WIDE_CHOICE));
     }
 
     @Test
-    void keepsItsLastOptionalCreditForTheFirstHolder() {
-        budget.countAsOptional(30_000);
-
-        assertEquals(
-                List.of(true, false),
-                Stream.of(PlanningBudget.Option.values()).map(budget::allows).toList());
-    }
-
-    @Test
-    void letsUnplaceableJobsTryAgainThoughMovesUseUpTheirCredit() {
-        budget.countAsRetry(10_500);
+    void letsUnplaceableJobsTryAgainThoughGainsUseUpTheirAllowance() {
+        budget.charge(Extra.RETRY, 20_500);
         long nowMs = 0;
-        for (; !budget.allowsRetry() && nowMs < 10_000; nowMs++) {
+        for (; !budget.hasAllowance(Extra.RETRY) && nowMs < 10_000; nowMs++) {
             budget.beginCycle(nowMs, 200);
-            budget.countAsOptional(100);
+            budget.charge(Extra.GAIN, 100);
         }
 
         assertEquals(502, nowMs);

@@ -52,9 +52,9 @@ final class QueueTurnsTest {
     }
 
     /** How many of so many jobs of the namespace a reserve one of as many nodes, which the namespace b has filled. */
-    private long holderCountAmong(int count, int priority) {
+    private long holderCountAmong(int count, int priority, long runMs) {
         world.register(IntStream.range(0, count).mapToObj(i -> node("n" + i, 2)).toArray(Node[]::new));
-        world.run(in("b", batch("first", count + 1, 2)));
+        world.run(in("b", limited(batch("first", count + 1, 2), runMs)));
         IntStream.range(0, count)
                 .forEach(i -> world.submit(in("a", batch("large" + i, 1, 2).withPriority(priority))));
         world.settle();
@@ -66,20 +66,20 @@ final class QueueTurnsTest {
     @Test
     void theFirstFourEqualJobsReserveByPriority() {
         world.reserve(ReservationConfig.BY_PRIORITY);
-        assertEquals(4, holderCountAmong(6, 90));
+        assertEquals(4, holderCountAmong(6, 90, 0));
     }
 
     @Test
-    void sixteenEqualJobsReserveOnceTheyHaveWaited() {
+    void sixteenEqualJobsWithKnownStartsReserveOnceTheyHaveWaited() {
         world.reserve(new ReservationConfig(0, true));
-        assertEquals(16, holderCountAmong(18, 90));
+        assertEquals(16, holderCountAmong(18, 90, 600 * MINUTE_MS));
     }
 
     @Test
     void sixtyFourEqualJobsReserveInANamespaceBelowItsShare() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         weigh("a", 1_000);
-        assertEquals(64, holderCountAmong(66, 50));
+        assertEquals(64, holderCountAmong(66, 50, 0));
     }
 
     @Test

@@ -261,7 +261,8 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
                 id -> woken.add(view.evaluation(id).job().id()),
                 PluginChecks.installed(),
                 new CapacityMatcher.Indexes(),
-                null);
+                null,
+                Schedule.NONE);
         CapacityMatcher matcher = new CapacityMatcher(view, context, view.logTimeMs());
         matcher.match(Integer.MAX_VALUE, view.logTimeMs());
         return matcher;

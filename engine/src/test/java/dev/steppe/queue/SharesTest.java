@@ -10,6 +10,7 @@ import dev.steppe.command.Command;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
@@ -86,7 +87,7 @@ final class SharesTest {
     }
 
     @Test
-    void aHolderStartsOnItsNodeAlthoughARivalKeepsAnEqualJobAheadFromIt() {
+    void theJobsOfANamespaceStayInTheirOrderWhenTheFirstHasPlacedAPart() {
         weigh(1, 1);
         world.reserve(new ReservationConfig(60_000, true));
         world.register(node("n0", 3), node("n1", 6));
@@ -99,12 +100,12 @@ final class SharesTest {
         endOneOn("n1");
         endOneOn("n1");
         world.register(node("n3", 3));
-        world.settle(); // The first job places one allocation there, and gets a new turn after the rival's.
-        assertEquals("second rival", world.reservations().get("n1"));
+        world.settle(); // The first job places one allocation there.
+        assertEquals("first second", world.reservations().get("n1"));
 
         endOneOn("n1");
 
-        assertEquals(Set.of("run", "web", "first", "second"), world.running());
+        assertEquals(2, world.view().allocationsOfJob(new JobKey("a", "first")).size());
     }
 
     private static Job serviceOfA(String id, int count, int cores) {
