@@ -66,7 +66,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 gateway          | DETERMINISTIC | model.* codec command transport
                 access           | AGENT         | model.* command fsm gateway keyvalue state
                 planner          | DETERMINISTIC | model.* backlog capacity claim feasible keyvalue move pipeline rank rank.preempt rank.score reconcile state state.proposal state.table
-                queue            | DETERMINISTIC | model.* backlog capacity claim command feasible keyvalue move pipeline planner rank.preempt rank.score state state.table verify
+                queue            | DETERMINISTIC | model.* backlog capacity claim command feasible keyvalue move pipeline planner rank.preempt rank.score reconcile state state.table verify
                 search.spi       | API           | model.job model.node model.placement
                 search           | DETERMINISTIC | search.spi
                 search.fleet     | DETERMINISTIC | model.* capacity claim feasible move planner rank rank.score search search.spi state state.proposal

@@ -6,11 +6,12 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waiting jobs and queued moves claim of the nodes and quotas in one view, and what planners keep other jobs from
- * ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
+ * What waiting jobs, retries and queued moves claim of the nodes and quotas in one view, and what planners keep other
+ * jobs from ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
  *
  * <p>A claim holds amounts of a node (CPU, memory, disk, cores, devices, static ports) and of a quota; the rest is open
  * to all. An allocation passes its part of a quota on to its replacement, except that lost batch work yields to claims.
@@ -29,6 +30,7 @@ public final class Claims {
     private final @Nullable FutureView future;
     private final QueueOrder order;
     private final @Nullable MoveHold[] holds; // by ordinal
+    private final RetryHolds retries;
 
     /**
      * Claims in the view at {@code viewIndex}, at log time {@code nowMs}.
@@ -49,11 +51,13 @@ public final class Claims {
         this.quotaClaims = quotaClaims;
         future = null;
         holds = NO_HOLDS;
+        retries = RetryHolds.NONE;
         order = QueueOrder.BY_AGE;
     }
 
-    private Claims(Claims other, QueueOrder order, @Nullable MoveHold[] holds) {
+    private Claims(Claims other, QueueOrder order, @Nullable MoveHold[] holds, RetryHolds retries) {
         this.holds = holds;
+        this.retries = retries;
         viewIndex = other.viewIndex;
         nowMs = other.nowMs;
         byOrdinal = other.byOrdinal;
@@ -72,6 +76,7 @@ public final class Claims {
         quotaClaims = List.of();
         this.future = future;
         holds = NO_HOLDS;
+        retries = RetryHolds.NONE;
         order = QueueOrder.BY_AGE;
     }
 
@@ -82,12 +87,21 @@ public final class Claims {
 
     /** The same claims in a queue with this order. */
     public Claims inOrder(QueueOrder newOrder) {
-        return new Claims(this, newOrder, holds);
+        return new Claims(this, newOrder, holds, retries);
     }
 
     /** The same claims beside the holds of moves: by ordinal, empty if there are none, and not written any more. */
     public Claims beside(@Nullable MoveHold[] newHolds) {
-        return newHolds.length == 0 ? this : new Claims(this, order, newHolds);
+        return newHolds.length == 0 ? this : new Claims(this, order, newHolds, retries);
+    }
+
+    /** The same claims beside the room that jobs keep for their retries. */
+    public Claims beside(RetryHolds newRetries) {
+        return newRetries.isEmpty() ? this : new Claims(this, order, holds, newRetries);
+    }
+
+    public RetryHolds retries() {
+        return retries;
     }
 
     /** What moves hold of the node; null if nothing. */
@@ -117,7 +131,12 @@ public final class Claims {
 
     /** The same if the job ends within {@code runMs}, and so may backfill; see {@link QuotaClaim#runMsOf}. */
     public Usage onQuota(String quota, JobKey job, QueuePosition position, long runMs) {
-        return QuotaClaim.against(job, position, endMs(runMs), quota, quotaClaims);
+        Usage kept = retries.against(job, position, quota);
+        if (quotaClaims.isEmpty()) {
+            return kept;
+        }
+        Predicate<Precedence> binds = retries.narrow(Promise.binding(quotaClaims, job, position), job, quota);
+        return kept.plus(QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims));
     }
 
     /** The same for the limits of the region. */
@@ -137,7 +156,11 @@ public final class Claims {
 
     /** Whether nothing is claimed. */
     public boolean isEmpty() {
-        return byOrdinal.length == 0 && quotaClaims.isEmpty() && future == null && holds.length == 0;
+        return byOrdinal.length == 0
+                && quotaClaims.isEmpty()
+                && future == null
+                && holds.length == 0
+                && retries.isEmpty();
     }
 
     /** No node from this ordinal on is claimed. */

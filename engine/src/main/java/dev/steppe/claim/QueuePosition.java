@@ -39,6 +39,11 @@ public record QueuePosition(int priority, double sizeMs, long firstEvalId) imple
         return new QueuePosition(priorityOf(evaluation, job), firstEvalId);
     }
 
+    /** The position by age of a job that has no open evaluation. */
+    public static QueuePosition of(JobVersion job) {
+        return new QueuePosition(job.spec().priority(), atSubmissionOf(job));
+    }
+
     /**
      * A task is as old as the backlog that it has left, and older than the tasks that are still there. So a task that
      * has to run again is placed just before the entry that began its backlog.

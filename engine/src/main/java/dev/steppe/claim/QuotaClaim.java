@@ -1,7 +1,6 @@
 package dev.steppe.claim;
 
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Usage;
 import java.util.List;
 import java.util.function.Predicate;
@@ -42,13 +41,9 @@ public record QuotaClaim(String quota, Precedence precedence, Usage amounts, lon
         return runMs;
     }
 
-    /** The sum of the claims on {@code quota} that hold against {@code job}, which ends by {@code endMs}. */
-    static Usage against(JobKey job, QueuePosition position, long endMs, String quota, List<QuotaClaim> claims) {
+    /** The sum of the claims on {@code quota} that hold against a job which ends by {@code endMs}. */
+    static Usage against(Predicate<Precedence> binds, long endMs, String quota, List<QuotaClaim> claims) {
         Usage sum = Usage.NONE;
-        if (claims.isEmpty()) {
-            return sum;
-        }
-        Predicate<Precedence> binds = Promise.binding(claims, job, position);
         for (QuotaClaim claim : claims) {
             if (claim.quota.equals(quota) && endMs > claim.startMs && binds.test(claim.precedence)) {
                 sum = sum.plus(claim.amounts);

@@ -13,6 +13,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.AllocationCursor;
@@ -49,6 +50,9 @@ final class ClaimFilter {
     private int shareLeft;
     /** The node of the allocation that the next one replaces, which takes only what that one frees; -1 = none. */
     private int replacedOn = -1;
+
+    /** The node on which the predecessor of the next allocation has left room; empty = none. */
+    private String previousNodeId = "";
 
     /** The job's granted nodes that are still to be tried before any search. */
     private Iterator<Integer> ownNodes = Collections.emptyIterator();
@@ -141,6 +145,14 @@ final class ClaimFilter {
         replacedOn = node == null ? -1 : node.ordinal();
     }
 
+    /** The next allocation succeeds this one; null = none. */
+    void follow(@Nullable AllocationId previous) {
+        AllocationCursor row = previous == null || claims.retries().isEmpty()
+                ? null
+                : proposal.view().cursorAt(previous);
+        previousNodeId = row == null ? "" : row.nodeId();
+    }
+
     /**
      * From now on admits what is granted to jobs behind this one, which lose their turn if it goes there. Returns
      * whether a search has passed over such a node.
@@ -173,12 +185,13 @@ final class ClaimFilter {
         return claims.future() != null;
     }
 
-    /** The nodes with a grant, a reservation or the hold of a move. Read-only. */
+    /** The nodes with a grant, a reservation or a hold. Read-only. */
     BitSet claimedNodes() {
-        if (claims.holdsEndOrdinal() == 0) {
+        if (claims.holdsEndOrdinal() == 0 && claims.retries().isEmpty()) {
             return grantedNodes.claimed();
         }
-        BitSet nodes = (BitSet) grantedNodes.claimed().clone();
+        BitSet nodes = claims.retries().ordinals(proposal.view());
+        nodes.or(grantedNodes.claimed());
         for (int ordinal = 0; ordinal < claims.holdsEndOrdinal(); ordinal++) {
             if (claims.holdOn(ordinal) != null) {
                 nodes.set(ordinal);
@@ -203,6 +216,17 @@ final class ClaimFilter {
             hasSpared |= sparesLaterJobs && outranks(Objects.requireNonNull(claims.holdOn(ordinal)));
             return Claim.MOVES;
         }
+        if (ordinal != replacedOn
+                && !claims.retries().on(ordinal, proposal.view()).isEmpty()) {
+            NodeAmounts ofAll = held.plus(spared(ordinal));
+            held = held.plus(keptOn(ordinal));
+            if (!leaves(held, ordinal, group)) {
+                return Claim.RESERVED;
+            } else if (sparesLaterJobs && !leaves(ofAll, ordinal, group)) {
+                hasSpared = true;
+                return Claim.RESERVED;
+            }
+        }
         if (claim == null
                 || ordinal == replacedOn
                 || (shareLeft > 0 && placedCounts.get(ordinal) < claim.grantedTo(job))) {
@@ -223,7 +247,8 @@ final class ClaimFilter {
         long endMs = runMs == 0 ? Long.MAX_VALUE : claims.endMs(runMs);
         NodeAmounts need = needOn(ordinal, group);
         NodeAmounts free = freeFor(need, ordinal).minus(ahead);
-        if (!NodeClaim.spare(free, claim.reservations(), bindsOn(claim), endMs).covers(need)) {
+        if (!NodeClaim.spare(free, claim.reservations(), bindsOn(ordinal, claim), endMs)
+                .covers(need)) {
             return Claim.RESERVED;
         }
         boolean isSpared = sparesReservations
@@ -237,6 +262,22 @@ final class ClaimFilter {
     private NodeAmounts heldOn(int ordinal) {
         MoveHold hold = claims.holdOn(ordinal);
         return hold == null || (!sparesLaterJobs && outranks(hold)) ? NodeAmounts.NONE : hold.against(job);
+    }
+
+    /** What other jobs keep for their retries against this job. */
+    private NodeAmounts keptOn(int ordinal) {
+        return claims.retries().against(job, position, ordinal, proposal.view());
+    }
+
+    /**
+     * The holds that the next allocation uses only if it finds no other room. They include those of its siblings, as
+     * its own hold ends when it is placed. The members of a gang are replaced together.
+     */
+    private NodeAmounts spared(int ordinal) {
+        StateView view = proposal.view();
+        boolean sparesOwn =
+                !version.spec().isGang() && !view.nodeAt(ordinal).node().id().equals(previousNodeId);
+        return claims.retries().against(sparesOwn ? null : job, QueuePosition.LAST, ordinal, view);
     }
 
     private boolean outranks(MoveHold hold) {
@@ -279,15 +320,18 @@ final class ClaimFilter {
     NodeAmounts unclaimed(int ordinal, NodeAmounts free) {
         FutureView future = claims.future();
         NodeClaim claim = claims.on(ordinal);
+        NodeAmounts held = heldOn(ordinal).plus(keptOn(ordinal));
         if (claim == null) {
-            return free.minus(future == null ? heldOn(ordinal) : future.claimedOn(ordinal));
+            return free.minus(future == null ? held : future.claimedOn(ordinal));
         }
-        NodeAmounts left = free.minus(granted(claim, false)).minus(heldOn(ordinal));
-        return left.min(NodeClaim.spare(left, claim.reservations(), bindsOn(claim), Long.MAX_VALUE));
+        NodeAmounts left = free.minus(granted(claim, false)).minus(held);
+        return left.min(NodeClaim.spare(left, claim.reservations(), bindsOn(ordinal, claim), Long.MAX_VALUE));
     }
 
-    private Predicate<Precedence> bindsOn(NodeClaim claim) {
-        return claims.hasShares() ? Promise.binding(claim.reservations(), job, position) : binds;
+    private Predicate<Precedence> bindsOn(int ordinal, NodeClaim claim) {
+        Predicate<Precedence> byOrder =
+                claims.hasShares() ? Promise.binding(claim.reservations(), job, position) : binds;
+        return claims.retries().narrow(byOrder, job, ordinal, proposal.view());
     }
 
     /** An allocation was placed on the node. */

@@ -239,6 +239,7 @@ final class PlanDraft {
         now.feasibility().use(proposal, ordinal);
         ClaimFilter claims = now.claims();
         if (claims != null) {
+            claims.follow(wanted.previous());
             claims.replace(
                     freed != null && hasAllFor(now.group(), freed)
                             ? proposal.view().node(freed.nodeId())

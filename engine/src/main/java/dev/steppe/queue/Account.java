@@ -5,6 +5,7 @@ import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QuotaClaim;
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Usage;
@@ -48,6 +49,7 @@ final class Account {
     /** What every demand of it needs at least. */
     private final Usage leastNeed;
 
+    private List<RetryHolds.OfAccount> kept;
     private QuotaLimit limit;
     private Usage used;
     private long usedIndex;
@@ -112,6 +114,7 @@ final class Account {
         this.owner = owner;
         this.calendar = calendar;
         leastNeed = id.leastNeed();
+        kept = owner.retries().onAccount(id.claimName());
         limit = id.limitIn(calendar.view());
         used = id.usageIn(calendar.view());
         usedIndex = calendar.view().index();
@@ -130,6 +133,15 @@ final class Account {
     void onLimit() {
         limit = id.limitIn(calendar.view());
         onAllocation(true);
+    }
+
+    /** Jobs keep this for their retries from now on. */
+    void keep(RetryHolds retries) {
+        List<RetryHolds.OfAccount> before = kept;
+        kept = retries.onAccount(id.claimName());
+        if (!kept.equals(before)) {
+            onChange(true);
+        }
     }
 
     /** Grows with each change of its usage or its claims. */
@@ -173,7 +185,10 @@ final class Account {
      * @param priority with which they may evict; 0 = they may not
      */
     boolean mayAdmit(@Nullable String namespace, int priority, QueuePosition position, Size least, long nowMs) {
-        long bits = Promise.surelyBinding(counted, namespace, position, Ending.after(nowMs, least.runMs()));
+        // A job that keeps a part of the account may pass reservations.
+        long bits = !kept.isEmpty()
+                ? 0
+                : Promise.surelyBinding(counted, namespace, position, Ending.after(nowMs, least.runMs()));
         boolean hasGrants = !grants.isEmpty() && doAllGrantsHold(namespace, position);
         boolean hasRoom = id.mayHaveRoomFor(least, headroom(bits, hasGrants, 0))
                 || (priority != 0 && id.mayHaveRoomFor(least, headroom(bits, hasGrants, priority)));
@@ -275,11 +290,16 @@ final class Account {
         return sum;
     }
 
-    /** The reservations that hold against the waiter. */
+    /** The reservations and the holds of retries that bind the waiter. */
     private Usage binding(Waiter waiter, long nowMs) {
         Predicate<Precedence> binds = Promise.binding(counted, waiter.job, waiter.position);
         long endMs = Ending.after(nowMs, waiter.runMs());
         Usage sum = Usage.NONE;
+        if (!kept.isEmpty()) {
+            binds = owner.retries().narrow(binds, waiter.job, id.claimName());
+            Usage all = owner.retries().against(waiter.job, waiter.position, id.claimName());
+            sum = id.partOf(all, all.amounts());
+        }
         for (Reserved other : counted) {
             sum = endMs > other.startMs() && binds.test(other.precedence()) ? sum.plus(other.claim.amounts()) : sum;
         }

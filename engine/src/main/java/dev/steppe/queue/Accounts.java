@@ -3,6 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.claim.Claims;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.QuotaClaim;
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.Node;
 import java.util.ArrayList;
@@ -24,9 +25,11 @@ final class Accounts {
     private final Set<Account> claimed = new LinkedHashSet<>();
     private final Set<Account> grown = new LinkedHashSet<>();
     private final Set<Account> reservable = new LinkedHashSet<>();
+    private final List<Account> opened = new ArrayList<>();
     private final List<Account> limits = new ArrayList<>();
     private final Calendar calendar;
     private final boolean hasShares;
+    private RetryHolds retries = RetryHolds.NONE;
     private @Nullable List<QuotaClaim> snapshot; // null after a change
 
     Accounts(Calendar calendar, boolean hasShares) {
@@ -52,6 +55,7 @@ final class Accounts {
 
     private Account open(AccountId id) {
         Account account = new Account(id, this, calendar);
+        opened.add(account);
         if (id.isLimit()) {
             limits.add(account);
         }
@@ -79,6 +83,16 @@ final class Accounts {
         if (account != null) {
             account.onLimit();
         }
+    }
+
+    /** Sets what jobs keep for their retries. */
+    void keep(RetryHolds newRetries) {
+        retries = newRetries;
+        opened.forEach(account -> account.keep(newRetries));
+    }
+
+    RetryHolds retries() {
+        return retries;
     }
 
     boolean hasShares() {

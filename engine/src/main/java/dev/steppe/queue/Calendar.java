@@ -14,8 +14,10 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,7 @@ final class Calendar {
     private final Map<AccountId, AccountOutlook> accounts = new HashMap<>(); // look-up only
     private @Nullable NodeEntry[] nodes = new NodeEntry[0];
     private final Map<JobKey, BitSet> nodesOfJobs = new HashMap<>(); // look-up only
+    private final Set<JobKey> stalled = new HashSet<>(); // look-up only
     private final Int2ObjectHashMap<Rooms> roomsByPriority = new Int2ObjectHashMap<>(); // the order does not matter
 
     /** The nodes whose room was computed, or that have changed since they were read. */
@@ -145,7 +148,7 @@ final class Calendar {
         if (endings != null) {
             endingCount -= endings.removeIf(ending -> ending.id().equals(id)) ? 1 : 0;
             if (!now.isTerminal()) {
-                Ending ending = Ending.of(now, view);
+                Ending ending = endingOf(now);
                 endings.add(-1 - Collections.binarySearch(endings, ending, Ending.BY_TIME), ending);
                 endingCount++;
             }
@@ -155,7 +158,7 @@ final class Calendar {
             if (outlook != null) {
                 outlook.remove(id);
                 if (!now.isTerminal()) {
-                    outlook.add(Ending.of(now, view));
+                    outlook.add(endingOf(now));
                 }
             }
         }
@@ -177,6 +180,19 @@ final class Calendar {
             nodesOfJobs.put(job, ordinals);
         }
         return ordinals.get(ordinal);
+    }
+
+    /**
+     * Sets whether a gang waits for a member. Nothing may count on the end of the others meanwhile, unless they have a
+     * time limit. If this returns true, the caller reports each live allocation of the gang.
+     */
+    boolean setStalled(JobKey gang, boolean isStalled) {
+        return isStalled ? stalled.add(gang) : stalled.remove(gang);
+    }
+
+    private Ending endingOf(AllocationCursor live) {
+        Ending ending = Ending.of(live, view);
+        return ending.endMs() == Ending.SOME_TIME && stalled.contains(ending.job()) ? ending.at(Ending.NEVER) : ending;
     }
 
     void forget(JobKey job) {
@@ -264,7 +280,7 @@ final class Calendar {
         if (entry.endings == null) {
             entry.endings = new ArrayList<>(view.liveCountOn(ordinal));
             for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
-                entry.endings.add(Ending.of(live, view));
+                entry.endings.add(endingOf(live));
             }
             entry.endings.sort(Ending.BY_TIME);
             endingCount += entry.endings.size();
@@ -282,7 +298,7 @@ final class Calendar {
             for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
                 for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
                     if (account.isUsedBy(live, view)) {
-                        outlook.add(Ending.of(live, view));
+                        outlook.add(endingOf(live));
                         readCount++;
                     }
                 }

@@ -6,6 +6,7 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.command.Heir;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
@@ -190,6 +191,15 @@ final class CapacityMatcher {
         owners.onHolds(holds, changed);
     }
 
+    /** Jobs keep this for their retries from now on. */
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new object.
+    void onRetries(RetryHolds retries) {
+        if (retries != claims.retries()) {
+            claims.keep(retries, parts.view());
+            parts.accounts().keep(retries);
+        }
+    }
+
     private void followLimits(StateView view) {
         for (String key : view.journal().keys()) {
             String name = RegionLimits.TABLE.keyOf(key);
@@ -314,7 +324,9 @@ final class CapacityMatcher {
     }
 
     private QueuePosition positionOf(Waiter waiter) {
-        JobVersion job = order.smallFirstMs() == 0 ? null : parts.view().job(waiter.job);
+        JobVersion job = order.smallFirstMs() == 0 || waiter.resumes
+                ? null
+                : parts.view().job(waiter.job);
         return order.positionOf(waiter.byAge, job == null ? null : job.spec(), nowMs - waiter.sinceMs);
     }
 
@@ -323,6 +335,26 @@ final class CapacityMatcher {
         reservations.remove(waiter);
         toWake.remove(waiter);
         parts.calendar().forget(waiter.job);
+        if (waiter.isStalled) {
+            setStalled(waiter.job, false);
+        }
+    }
+
+    private void setStalled(JobKey gang, boolean isStalled) {
+        if (!parts.calendar().setStalled(gang, isStalled)) {
+            return;
+        }
+        StateView view = parts.view();
+        for (AllocationCursor live = view.cursorOfJob(gang); live.nextLive(live.position() + 1); ) {
+            NodeRow node = view.node(live.nodeId());
+            List<AccountId> accounts =
+                    AccountId.of(gang.namespace(), live.held().limits(), view);
+            parts.calendar().onAllocation(live, node == null ? -1 : node.ordinal(), accounts);
+            parts.accounts().onAllocation(accounts, false);
+            if (node != null) {
+                reservations.onNode(node.ordinal());
+            }
+        }
     }
 
     /** See {@link Rivals#setExtending}. */
@@ -435,6 +467,9 @@ final class CapacityMatcher {
     }
 
     private void read(Waiter waiter) {
+        if (waiter.isStalled) {
+            setStalled(waiter.job, true);
+        }
         waiter.demands = parts.reader().demandsOf(waiter, parts.view());
         waiter.accounts = waiter.demands.size() == 1
                 ? waiter.demands.get(0).lane.accounts()

@@ -7,6 +7,7 @@ import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -43,6 +44,7 @@ final class ClaimTable {
     private long[] freedIndexes = new long[0];
     private long[] latestInBlock = new long[0]; // the greatest of each BLOCK_NODES freedIndexes
     private @Nullable NodeClaim[] snapshot = NO_CLAIMS;
+    private RetryHolds retries = RetryHolds.NONE;
 
     /** Capacity for {@code count} allocations of a demand. */
     static final class Grant {
@@ -86,6 +88,16 @@ final class ClaimTable {
         freedIndexes[ordinal] = viewIndex;
         latestInBlock[ordinal / BLOCK_NODES] = viewIndex;
         offer(ordinal);
+    }
+
+    /** Sets what jobs keep for their retries, and offers the nodes on which that has changed. */
+    void keep(RetryHolds newRetries, StateView view) {
+        newRetries.ordinalsUnlike(retries, view).stream().forEach(this::offer);
+        retries = newRetries;
+    }
+
+    RetryHolds retries() {
+        return retries;
     }
 
     long freedIndex(int ordinal) {
@@ -145,6 +157,9 @@ final class ClaimTable {
         if (freedIndex(ordinal) > failedUnder.viewIndex()) {
             return true;
         }
+        if (hasRetryHoldChanged(waiter, failedUnder, ordinal, view)) {
+            return true;
+        }
         NodeClaim then = failedUnder.on(ordinal);
         if (then == null || !mayRetry) {
             return false;
@@ -164,6 +179,17 @@ final class ClaimTable {
             }
         }
         return false;
+    }
+
+    /** Whether others keep less than they did, or the waiter's own hold lets it pass reservations now. */
+    private boolean hasRetryHoldChanged(Waiter waiter, Claims failedUnder, int ordinal, StateView view) {
+        RetryHolds then = failedUnder.retries();
+        if (then.on(ordinal, view).equals(retries.on(ordinal, view))) {
+            return false;
+        }
+        return retries.on(ordinal, view).stream().anyMatch(hold -> hold.job().equals(waiter.job))
+                || !then.against(waiter.job, waiter.position, ordinal, view)
+                        .equals(retries.against(waiter.job, waiter.position, ordinal, view));
     }
 
     private static boolean isStill(Reservation earlier, List<Reservation> now) {

@@ -3,6 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Promise;
+import dev.steppe.claim.RetryHolds;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -137,6 +138,7 @@ final class FleetRoom {
                     && parts.calendar()
                             .free(kind.ordinal, null, priority)
                             .equals(parts.calendar().free(ordinal, null, priority))
+                    && retriesOn(kind.ordinal).equals(retriesOn(ordinal))
                     && parts.claims().hasEqualGrants(kind.ordinal, ordinal)) {
                 return kind;
             }
@@ -146,13 +148,18 @@ final class FleetRoom {
         return kind;
     }
 
+    private List<RetryHolds.OfNode> retriesOn(int ordinal) {
+        return parts.claims().retries().on(ordinal, parts.view());
+    }
+
     private int slotsOf(Kind kind, Demand demand, long nowMs) {
         Size size = demand.shape.need();
         Waiter waiter = demand.waiter;
         if (!kind.room.covers(size.amounts())) {
             return 0;
         }
-        NodeAmounts granted = NodeAmounts.NONE;
+        RetryHolds retries = parts.claims().retries();
+        NodeAmounts granted = retries.against(waiter.job, waiter.position, kind.ordinal, parts.view());
         for (ClaimTable.Grant grant : parts.claims().grantsOn(kind.ordinal)) {
             if (grant.holdsAgainst(waiter, parts.shares() != null)) {
                 granted = granted.plus(grant.demand.shape.need().amounts().times(grant.count));
@@ -167,7 +174,11 @@ final class FleetRoom {
         NodeAmounts spare = NodeClaim.spare(
                 free.minus(granted),
                 kind.reservations,
-                Promise.binding(kind.reservations, waiter.job, waiter.position),
+                retries.narrow(
+                        Promise.binding(kind.reservations, waiter.job, waiter.position),
+                        waiter.job,
+                        kind.ordinal,
+                        parts.view()),
                 Ending.after(nowMs, size.runMs()));
         // An eviction for one member may leave more than the reservations need.
         boolean mayEvict = !kind.room.equals(free);

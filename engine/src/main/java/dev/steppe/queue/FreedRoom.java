@@ -6,6 +6,7 @@ import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.pipeline.DependencyRows;
 import dev.steppe.pipeline.JobGate;
@@ -36,7 +37,8 @@ public record FreedRoom(
 
     /**
      * Null if the report frees nothing, or if its ends change who can use the room: they also free a part of the node,
-     * or a quota beside the work of another namespace, or may release a dependent.
+     * or a quota beside the work of another namespace, may release a dependent, or are failures of a job that keeps its
+     * room.
      */
     public static @Nullable FreedRoom of(NodeReport report, int startsMax, int jobCountMin, StateView view) {
         NodeRow node = view.node(report.nodeId());
@@ -58,7 +60,8 @@ public record FreedRoom(
                 continue;
             }
             JobKey job = row.job();
-            if (!row.held().withLimits(NamedAmounts.NONE).isNone()) {
+            if (!row.held().withLimits(NamedAmounts.NONE).isNone()
+                    || (items.get(i).client() != ClientStatus.COMPLETE && RetryHoldTracker.keepsRoom(view.job(job)))) {
                 return null;
             }
             sum = sum.plus(NodeAmounts.of(row.resources(), row.held()));

@@ -5,6 +5,7 @@ import dev.steppe.claim.Claims;
 import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.command.Command;
 import dev.steppe.command.Heir;
 import dev.steppe.feasible.PluginChecks;
@@ -50,6 +51,7 @@ public final class JobQueue {
     private final Map<JobKey, Waiter> waiters = new LinkedHashMap<>();
     private final ExtensionWaits extensions = new ExtensionWaits();
     private final MoveHolds holds = new MoveHolds();
+    private final RetryHoldTracker retries = new RetryHoldTracker();
     private final SinglePlacementCheck heirCheck = new SinglePlacementCheck();
     private final OpenHeirs openHeirs = new OpenHeirs();
     private @Nullable StateView view;
@@ -89,6 +91,7 @@ public final class JobQueue {
         published = null;
         schedule = Schedule.NONE;
         holds.reset(newView);
+        retries.reset(newView);
         if (newView != null) {
             readSettings(newView);
         }
@@ -139,6 +142,7 @@ public final class JobQueue {
         }
         BitSet changedHolds = holds.onView(before, after);
         boolean haveRulesChanged = haveSettingsChanged || haveQuotasChanged || changesRules(before, after);
+        retries.onView(after, haveRulesChanged);
         if (matcher == null) {
             return haveRulesChanged;
         }
@@ -321,7 +325,9 @@ public final class JobQueue {
      * {@link Schedule#renewalMs}.
      */
     public long nextDeadlineMs() {
-        return matcher == null || waiters.isEmpty() ? Long.MAX_VALUE : matcher.nextDeadlineMs();
+        return matcher == null || waiters.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.min(matcher.nextDeadlineMs(), retries.nextEndMs());
     }
 
     /** The work since the index was last built, in steps that cost about as much as a look at a node. */
@@ -335,13 +341,15 @@ public final class JobQueue {
     }
 
     /** Hands out what has become free, and wakes the jobs that get it. Returns what planners must use from now on. */
+    @SuppressWarnings("ReferenceEquality") // Each change of the holds makes a new object.
     public @Nullable QueueView dispatch(long nowMs) {
+        RetryHolds kept = view == null ? RetryHolds.NONE : retries.at(view, nowMs);
         if (waiters.isEmpty()) {
             indexes = matcher == null ? null : indexes;
             lowestArrival = Integer.MAX_VALUE;
             schedule = Schedule.NONE;
             extendingNamespaces = extensions.isEmpty() ? Set.of() : extendingNamespaces;
-            published = holds.viewOfTheirOwn();
+            published = holds.viewOfTheirOwn(kept);
             wakeExtensions(Claims.NONE, nowMs);
             return published;
         }
@@ -357,14 +365,17 @@ public final class JobQueue {
             matcher.onHolds(holds.byOrdinal(), holds.ordinals());
             published = null;
         }
+        matcher.onRetries(kept);
         matcher.onExtensions(extendingNamespaces);
         matcher.match(Math.min(lowestArrival, Math.min(extensions.lowestPriority(), holds.lowestPriority())), nowMs);
         if (published == null
                 || holds.isOwnView(published)
                 || published.view().index() != current.index()
+                || published.claims().retries() != kept
                 || matcher.haveClaimsChanged()) {
             schedule = matcher.schedule();
-            published = new QueueView(current, matcher.claims(nowMs).beside(holds.byOrdinal()), schedule);
+            published = new QueueView(
+                    current, matcher.claims(nowMs).beside(holds.byOrdinal()).beside(kept), schedule);
         }
         if (!extensions.isEmpty() && !matcher.hasBacklog()) { // Else a reservation may be missing that is due.
             wakeExtensions(published.claims(), nowMs);

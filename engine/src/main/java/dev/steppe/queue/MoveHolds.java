@@ -4,6 +4,7 @@ import dev.steppe.claim.Claims;
 import dev.steppe.claim.KeptRoom;
 import dev.steppe.claim.MoveHold;
 import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -298,12 +299,16 @@ final class MoveHolds {
 
     /** What planners work on while no job waits; null if nothing is held. The same object for the same view. */
     @Nullable
-    QueueView viewOfTheirOwn() {
+    @SuppressWarnings("ReferenceEquality") // Each change of the holds makes a new object.
+    QueueView viewOfTheirOwn(RetryHolds retries) {
         StateView current = view;
-        if (current == null || held.isEmpty()) {
+        if (current == null || (held.isEmpty() && retries.isEmpty())) {
             ownView = null;
-        } else if (ownView == null || ownView.view().index() != current.index()) {
-            ownView = new QueueView(current, Claims.none(current.index()).beside(byOrdinal));
+        } else if (ownView == null
+                || ownView.view().index() != current.index()
+                || ownView.claims().retries() != retries) {
+            ownView = new QueueView(
+                    current, Claims.none(current.index()).beside(byOrdinal).beside(retries));
         }
         return ownView;
     }

@@ -6,6 +6,7 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Shortfall;
@@ -29,6 +30,8 @@ final class NodeOffering implements Supply {
     private final List<Spare> spares = new ArrayList<>(0);
     private final List<ClaimTable.Grant> uncounted;
     private final List<Demand.Needs> taken = new ArrayList<>(0);
+    /** Whether a job keeps a part of the node for its retry. */
+    private final boolean isKept;
     /** What is neither used nor granted. */
     private NodeAmounts free;
 
@@ -45,6 +48,7 @@ final class NodeOffering implements Supply {
         this.nowMs = nowMs;
         view = parts.view();
         reservations = parts.claims().reservationsOn(ordinal);
+        isKept = !parts.claims().retries().on(ordinal, view).isEmpty();
         free = parts.calendar().free(ordinal);
         uncounted = new ArrayList<>(parts.claims().grantsOn(ordinal));
     }
@@ -107,6 +111,10 @@ final class NodeOffering implements Supply {
     /** The most that the reservations leave to a demand from {@code position} on. */
     private NodeAmounts spareAtMost(
             ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
+        if (isKept && least.runMs() != 0 && !replacesHere(reclaim) && !isHeld()) {
+            NodeAmounts kept = parts.claims().retries().against(null, position, ordinal, view);
+            return kept.equals(NodeAmounts.NONE) ? NodeAmounts.ALL : free.minus(kept);
+        }
         long bits = reservations.isEmpty() || least.runMs() == 0 || replacesHere(reclaim) || isHeld()
                 ? 0
                 : Promise.surelyBinding(reservations, namespace, position, Ending.after(nowMs, least.runMs()));
@@ -132,10 +140,10 @@ final class NodeOffering implements Supply {
         return parts.calendar().isHeld(ordinal);
     }
 
-    /** What the reservations of the node leave to the demand. */
+    /** What the reservations of the node and the holds of retries leave to the demand. */
     private NodeAmounts spare(Demand demand) {
         long runMs = demand.shape.need().runMs();
-        if (reservations.isEmpty() || runMs == 0) {
+        if ((reservations.isEmpty() && !isKept) || runMs == 0) {
             return NodeAmounts.ALL;
         }
         Waiter waiter = demand.waiter;
@@ -148,8 +156,18 @@ final class NodeOffering implements Supply {
                     .minus(calendar.free(ordinal))
                     .withoutPorts(); // The room of the demand tells whether it may take those that moves hold.
         }
-        Predicate<Precedence> binds = Promise.binding(reservations, waiter.job, waiter.position);
-        return NodeClaim.spare(usable, reservations, binds, Ending.after(nowMs, runMs));
+        RetryHolds retries = parts.claims().retries();
+        Predicate<Precedence> binds =
+                retries.narrow(Promise.binding(reservations, waiter.job, waiter.position), waiter.job, ordinal, view);
+        // An update that does not grow ignores holds on its node. Only the planner knows if it grows.
+        NodeAmounts kept = replacesHere(demand.lane.reclaim())
+                ? NodeAmounts.NONE
+                : retries.against(waiter.job, waiter.position, ordinal, view);
+        if (kept.equals(NodeAmounts.NONE)) {
+            return NodeClaim.spare(usable, reservations, binds, Ending.after(nowMs, runMs));
+        }
+        NodeAmounts left = usable.minus(kept);
+        return left.min(NodeClaim.spare(left, reservations, binds, Ending.after(nowMs, runMs)));
     }
 
     @Override

@@ -56,7 +56,8 @@ final class QueueEntry {
                         : QueuePosition.of(blocked, view).priority(),
                 firstEvalId);
         bySize = order.positionOf(byAge, job, 0);
-        byAgeFromMs = sinceMs + order.smallFirstMs();
+        byAgeFromMs =
+                blocked != null && RetryHoldTracker.resumes(blocked, view) ? sinceMs : sinceMs + order.smallFirstMs();
     }
 
     /** The newest blocked evaluation of the job; an older one is about to be canceled. */

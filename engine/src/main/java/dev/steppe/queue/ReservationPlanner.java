@@ -107,7 +107,7 @@ final class ReservationPlanner {
     /** A job that has waited for long must not start over because a node has missed some heartbeats. */
     private boolean awaitsNode(Candidate holder, long nowMs) {
         Booking booking = holder.booking;
-        return nowMs - holder.waiter.sinceMs >= BookingDraft.LONG_WAIT_MS
+        return (holder.waiter.resumes || nowMs - holder.waiter.sinceMs >= BookingDraft.LONG_WAIT_MS)
                 && holder.goesOn()
                 && booking.holdsNodes()
                 && booking.count() == booking.search().foundCount()

@@ -98,7 +98,7 @@ final class ReservationTracker {
             return; // With shares, a waiter that reserves nothing is still a rival.
         }
         boolean hasWait = config.afterMs() != ReservationConfig.NEVER;
-        long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
+        long dueMs = hasWait ? waiter.sinceMs + (waiter.resumes ? 0 : config.afterMs()) : Long.MAX_VALUE;
         Candidate candidate = new Candidate(waiter, contenders.groupOf(waiter), dueMs, rivals.hasShares());
         candidates.put(waiter.job, candidate);
         if (rivals.add(candidate.namespace())) {

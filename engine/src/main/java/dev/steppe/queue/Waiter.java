@@ -3,6 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.claim.Claims;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
@@ -26,6 +27,10 @@ final class Waiter {
     QueuePosition position;
     /** Log time since which the job waits. */
     final long sinceMs;
+    /** Whether it waits to replace batch work. It has waited for its turn before, so it goes by age and is due. */
+    final boolean resumes;
+    /** Whether it is a batch gang that waits to replace a member, without which the others may never end. */
+    final boolean isStalled;
 
     Evaluation row;
     /** Null until a planner of this leader has said what it could not place. */
@@ -67,6 +72,9 @@ final class Waiter {
         position = byAge;
         Blockage.Since since = row.blockage().since();
         sinceMs = since.evalId() == 0 ? nowMs : since.logTimeMs();
+        resumes = RetryHoldTracker.resumes(row, view);
+        JobVersion version = resumes ? view.job(job) : null;
+        isStalled = version != null && version.spec().isGang();
     }
 
     /** The view of {@link #attemptedUnder}; -1 = none. */

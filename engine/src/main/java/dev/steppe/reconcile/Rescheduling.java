@@ -54,7 +54,7 @@ public final class Rescheduling {
     }
 
     /** When it failed: the end of its last task, or the last change of the row if that is unknown. */
-    static long failedAtMs(Allocation allocation) {
+    public static long failedAtMs(Allocation allocation) {
         History history = allocation.history();
         return history.tasks().finishedAtMs() != 0 ? history.tasks().finishedAtMs() : history.modifyTimeMs();
     }
@@ -120,6 +120,15 @@ public final class Rescheduling {
             return NEVER;
         }
         return dueMs(policy, tracker.attempts(), failedAtMs(allocation));
+    }
+
+    /** The same under the stated policy, also for an allocation that was stopped at its time limit and still runs. */
+    public static long nextAttemptMs(
+            Reschedule stated, Allocation allocation, JobType type, Predicate<ApplyRule> rules) {
+        Reschedule policy = policyFor(allocation, stated, type, rules);
+        return allocation.status().overdue() && !isFinal(allocation)
+                ? dueMs(policy, allocation.history().tracker().attempts(), failedAtMs(allocation))
+                : dueMs(policy, allocation, type.runsToCompletion());
     }
 
     /** Whether the policy does not allow a replacement of this allocation, should it fail or have failed. */

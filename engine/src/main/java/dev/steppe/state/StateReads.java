@@ -629,6 +629,19 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 : evaluationAt(run.at(run.rowCount() - 1)).record();
     }
 
+    /** The job's PENDING and BLOCKED evaluations, ordered by id. Does not read the evaluations that have ended. */
+    @Internal
+    public final List<Evaluation> openEvaluationsOf(JobKey key) {
+        JobRow job = jobRow(key);
+        OrdinalRun run = job == null ? OrdinalRun.EMPTY : job.evaluations();
+        Rows<Object> rows = evaluations();
+        List<Evaluation> open = new ArrayList<>(1);
+        for (int at = rows.nextOpenPlace(run, 0); at != Rows.ABSENT; at = rows.nextOpenPlace(run, at + 1)) {
+            open.add(evaluationAt(run.at(at)).record());
+        }
+        return open;
+    }
+
     /** The job's first BLOCKED evaluation; null if it has none. Does not read the evaluations that have ended. */
     public final @Nullable Evaluation blockedEvaluationOf(JobKey key) {
         JobRow job = jobRow(key);

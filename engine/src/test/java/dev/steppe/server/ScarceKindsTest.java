@@ -60,14 +60,14 @@ final class ScarceKindsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCrashedServiceWaitsOnlyForWorkThatRunsAlready(Scarce kind) {
+    void aCrashedServiceWaitsForNoOtherWork(Scarce kind) {
         fill(kind, 90);
         manual.fail("web");
-        assertEquals(4, manual.live("sweep").size(), "nothing is kept during the reschedule delay");
+        assertEquals(2, manual.live("sweep").size(), "its room is kept during the reschedule delay");
 
         manual.pass(31_000);
 
-        endBatchWorkUntilItIsBack();
+        assertEquals(1, manual.live("web").size());
     }
 
     @ParameterizedTest

@@ -236,8 +236,9 @@ final class EvictionChecker {
             }
             JobDemand demand = new JobDemand(view, job.key());
             Outlook besideMoves = new MoveClaims(view).restrict(Outlook.present(census), job.key());
+            Outlook besideHolds = new RetryClaims(view).restrict(besideMoves, job.key(), view.logTimeMs());
             return demand.due(view.logTimeMs()).size() == placed.size()
-                    && demand.unusedNode(besideMoves, view.logTimeMs()) != null;
+                    && demand.unusedNode(besideHolds, view.logTimeMs()) != null;
         }
 
         /** A usage that is above a lowered bound may stay as high. */
@@ -284,12 +285,14 @@ final class EvictionChecker {
                     && !mayYieldTo(other -> true)
                     && usageWithout(row, Objects.requireNonNull(view.node(row.nodeId())), gone) != null;
             MoveClaims moves = new MoveClaims(view);
+            RetryClaims retries = new RetryClaims(view);
             return isFree
                     && IntStream.range(0, view.nodeCount())
                             .mapToObj(view::nodeAt)
                             .anyMatch(node -> NodeUsage.acceptsWork(node)
                                     && NodeUsage.admits(node.node(), job, group)
                                     && !moves.mayKeepRoom(node.node().id(), job.key())
+                                    && !retries.mayKeepRoom(node.node().id(), job.key(), view.logTimeMs())
                                     && isInDomainOf(row, node.node())
                                     && fits(row, node, gone));
         }

@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>for a deployment, but only while it has its canaries and awaits promotion; or while it is paused or has failed,
  *       unless a group without canaries has lost an allocation of that version.
  *   <li>for queued moves, but only beside the room that {@link MoveClaims} allows them.
+ *   <li>for the retries of jobs ahead, but only beside the room that {@link RetryClaims} allows them.
  *   <li>after lost races, but only for a minute.
  *   <li>as a system job, but only on a node where it has failed, until it is submitted or evaluated by hand; and during
  *       a deployment.

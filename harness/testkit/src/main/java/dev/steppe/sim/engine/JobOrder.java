@@ -104,11 +104,15 @@ final class JobOrder {
     private boolean goesByAge(JobVersion job, long atMs) {
         return policy.smallFirstMs() == 0
                 || job.spec().type() != JobType.BATCH
-                || blockedOf(job).stream().anyMatch(row -> waitedMs(row, atMs) >= policy.smallFirstMs());
+                || blockedOf(job).stream()
+                        .anyMatch(
+                                row -> waitedMs(row, atMs) >= policy.smallFirstMs() || RetryClaims.resumes(row, view));
     }
 
     private boolean goesBySize(JobVersion job, long atMs) {
-        return !goesByAge(job, atMs) && !blockedOf(job).isEmpty();
+        return !goesByAge(job, atMs)
+                && !blockedOf(job).isEmpty()
+                && blockedOf(job).stream().noneMatch(row -> RetryClaims.mayResume(row, view));
     }
 
     private List<Evaluation> blockedOf(JobVersion job) {

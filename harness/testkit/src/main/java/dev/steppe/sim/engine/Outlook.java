@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * @param accounts the load of quotas and limits
  * @param closedCount so many nodes are lost to reservations, and nobody knows which
  * @param isOpen by ordinal; nothing fits on the other nodes
- * @param kept by ordinal, an item for each allocation whose room moves keep free
+ * @param kept by ordinal, an item for each allocation whose room a move or a retry keeps free
  */
 record Outlook(
         Census census,

@@ -214,7 +214,8 @@ final class OvertakingChecker {
         /** Room in an account gives the job no start while its nodes are still full. */
         private boolean canStartBeside(Predicate<Allocation> stay) {
             Outlook then = Outlook.with(census, stay);
-            return demand.unusedNode(reservations.moves().restrict(then, job.key()), view.logTimeMs()) != null;
+            return demand.unusedNode(reservations.besideHolds(then, job.key(), view.logTimeMs()), view.logTimeMs())
+                    != null;
         }
 
         private boolean outlasts(Allocation row, long timeMs) {
@@ -252,12 +253,13 @@ final class OvertakingChecker {
             boolean hasAccounts = Outlook.present(census).admits(job.spec(), demand.due(view.logTimeMs()));
             Outlook outlook =
                     new Outlook(census, hasAccounts ? load : new Load(row -> !isBatch(row), List.of()), load, 0);
-            return reservations.moves().restrict(outlook, job.key());
+            return reservations.besideHolds(outlook, job.key(), view.logTimeMs());
         }
 
+        /** Whether a reservation counts on its end. */
         private boolean isBatch(Allocation row) {
             JobVersion version = JobDemand.versionOf(row, view);
-            return version != null && version.spec().type().runsToCompletion();
+            return version != null && version.spec().type().runsToCompletion() && !RetryClaims.mayBeStalled(row, view);
         }
 
         /** Claims restrict neither jobs that run on every node, nor a replacement that stays on its node. */
@@ -302,7 +304,8 @@ final class OvertakingChecker {
             }
             Outlook alone = outlookBeside(stay);
             Outlook shared = new Outlook(census, new Load(alone.nodes().stay(), ahead), alone.accounts(), 0);
-            return demand.unusedNode(reservations.moves().restrict(shared, job.key()), view.logTimeMs()) != null;
+            return demand.unusedNode(reservations.besideHolds(shared, job.key(), view.logTimeMs()), view.logTimeMs())
+                    != null;
         }
 
         /** Of the allocations that were placed up to the entry {@code lastIndex}. */

@@ -69,8 +69,7 @@ final class QueueChecker {
         Census census = possible.census();
         JobVersion job = view.job(key);
         JobDemand demand = new JobDemand(view, key);
-        MoveClaims moves = possible.moves();
-        String nodeId = demand.unusedNode(moves.restrict(Outlook.present(census), key), nowMs);
+        String nodeId = demand.unusedNode(possible.besideHolds(Outlook.present(census), key, nowMs), nowMs);
         if (job == null || nodeId == null) {
             return null;
         }
@@ -93,11 +92,12 @@ final class QueueChecker {
             }
             // Either the holds fill every node on which they may lie, or each of their allocations closes one node.
             Load held = new Load(row -> true, holds);
-            String unneededId = demand.unusedNode(moves.restrict(new Outlook(census, held, held, 0), key), nowMs);
+            String unneededId =
+                    demand.unusedNode(possible.besideHolds(new Outlook(census, held, held, 0), key, nowMs), nowMs);
             if (unneededId == null) {
                 int closedCount = (int) Math.min(usable.length, possible.heldNodeCount(holds, nodeCount, nowMs));
                 unneededId = demand.unusedNode(
-                        moves.restrict(new Outlook(census, Load.PRESENT, held, closedCount), key), nowMs);
+                        possible.besideHolds(new Outlook(census, Load.PRESENT, held, closedCount), key, nowMs), nowMs);
             }
             if (unneededId == null) {
                 boolean hasAccounts = demand.unusedNode(new Outlook(census, Load.PRESENT, held, 0), nowMs) != null;

@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -48,6 +49,7 @@ final class Reservations {
     private final ReservationConfig config;
     private final JobOrder order;
     private final MoveClaims moves;
+    private final RetryClaims retries;
 
     /** By the id of the blocked evaluation, and whether it may wait for services. Look-up only. */
     private final Map<List<Object>, List<Hold>> known = new HashMap<>();
@@ -59,6 +61,7 @@ final class Reservations {
         config = configOf(view);
         order = new JobOrder(census, history);
         moves = new MoveClaims(view);
+        retries = new RetryClaims(view);
     }
 
     static ReservationConfig configOf(StateView view) {
@@ -69,8 +72,9 @@ final class Reservations {
         return census;
     }
 
-    MoveClaims moves() {
-        return moves;
+    /** The outlook of a waiting job beside what moves and retries may hold at log time {@code nowMs}. */
+    Outlook besideHolds(Outlook outlook, JobKey job, long nowMs) {
+        return retries.restrict(moves.restrict(outlook, job), job, nowMs);
     }
 
     JobOrder order() {
@@ -117,16 +121,23 @@ final class Reservations {
      * the entry {@code sinceIndex}.
      */
     boolean isCertain(Evaluation blocked, JobVersion holder, JobVersion job, long atMs, long sinceIndex) {
-        return (isTimed(blocked, atMs) || holdsAtOnce(holder, job)) && order.wasBefore(holder, job, atMs, sinceIndex);
+        boolean isDue = isTimed(RetryClaims.resumes(blocked, view), blocked, atMs);
+        return (isDue || holdsAtOnce(holder, job)) && order.wasBefore(holder, job, atMs, sinceIndex);
     }
 
     private boolean isTimed(Evaluation blocked, long nowMs) {
-        return config.afterMs() != ReservationConfig.NEVER && JobOrder.waitedMs(blocked, nowMs) >= config.afterMs();
+        return isTimed(RetryClaims.mayResume(blocked, view), blocked, nowMs);
+    }
+
+    private boolean isTimed(boolean resumes, Evaluation blocked, long nowMs) {
+        return config.afterMs() != ReservationConfig.NEVER
+                && (resumes || JobOrder.waitedMs(blocked, nowMs) >= config.afterMs());
     }
 
     /** For ten times {@code After}, from the end of {@code After} or from the last stop of a service. */
     private boolean mayAwaitServices(Evaluation blocked, long nowMs) {
-        long dueMs = blocked.blockage().since().logTimeMs() + config.afterMs();
+        long dueMs =
+                blocked.blockage().since().logTimeMs() + (RetryClaims.resumes(blocked, view) ? 0 : config.afterMs());
         long waitMaxMs = Math.min(SERVICE_WAIT_MAX_MS, Math.max(SERVICE_WAIT_MIN_MS, 10 * config.afterMs()));
         return isTimed(blocked, nowMs) && nowMs <= Math.max(dueMs, history.serviceStopMs()) + waitMaxMs;
     }

@@ -1,0 +1,127 @@
+package dev.steppe.claim;
+
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.state.StateView;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The room that jobs keep on nodes and in accounts until their failed or lost allocations are replaced
+ * ({@code engine/docs/jobs/queue.md#retries}). Immutable.
+ *
+ * <p>A hold binds the jobs behind its position, whatever the shares say. In return, their claims do not bind the holder
+ * where it keeps room, or both would wait for each other. Reservations plan as if the room were free.
+ */
+public final class RetryHolds {
+    /** No job keeps room. */
+    public static final RetryHolds NONE = new RetryHolds(Map.of(), List.of());
+
+    private final Map<String, List<OfNode>> byNodeId; // its order has no effect
+    private final List<OfAccount> ofAccounts;
+
+    /** What a job keeps of one node. */
+    public record OfNode(JobKey job, QueuePosition position, NodeAmounts amounts) {}
+
+    /** What a job keeps of a quota, or of the {@linkplain QuotaClaim#LIMITS limits}. */
+    public record OfAccount(JobKey job, QueuePosition position, String quota, Usage amounts) {}
+
+    /** Neither argument may be written any more. */
+    public RetryHolds(Map<String, List<OfNode>> byNodeId, List<OfAccount> ofAccounts) {
+        this.byNodeId = byNodeId;
+        this.ofAccounts = ofAccounts;
+    }
+
+    public boolean isEmpty() {
+        return byNodeId.isEmpty() && ofAccounts.isEmpty();
+    }
+
+    /** The holds on the node. */
+    public List<OfNode> on(int ordinal, StateView view) {
+        return byNodeId.isEmpty()
+                ? List.of()
+                : byNodeId.getOrDefault(view.nodeAt(ordinal).node().id(), List.of());
+    }
+
+    /** The ordinals of the nodes with a hold. A new set. */
+    public BitSet ordinals(StateView view) {
+        return ordinalsUnlike(NONE, view);
+    }
+
+    /** The ordinals of the nodes on which {@code other} has other holds. A new set. */
+    public BitSet ordinalsUnlike(RetryHolds other, StateView view) {
+        BitSet ordinals = new BitSet();
+        addUnlike(other, view, ordinals);
+        other.addUnlike(this, view, ordinals);
+        return ordinals;
+    }
+
+    private void addUnlike(RetryHolds other, StateView view, BitSet ordinals) {
+        byNodeId.forEach((nodeId, holds) -> {
+            NodeRow node = holds.equals(other.byNodeId.get(nodeId)) ? null : view.node(nodeId);
+            if (node != null) {
+                ordinals.set(node.ordinal());
+            }
+        });
+    }
+
+    /** What a job at {@code position} must leave free of the node; a {@code job} of null is any job from there on. */
+    public NodeAmounts against(@Nullable JobKey job, QueuePosition position, int ordinal, StateView view) {
+        List<OfNode> holds = on(ordinal, view);
+        NodeAmounts sum = NodeAmounts.NONE;
+        for (int i = 0; i < holds.size(); i++) {
+            OfNode hold = holds.get(i);
+            sum = hold.position.isBefore(position) && !hold.job.equals(job) ? sum.plus(hold.amounts) : sum;
+        }
+        return sum;
+    }
+
+    /** The same for a quota or the limits. */
+    public Usage against(JobKey job, QueuePosition position, String quota) {
+        Usage sum = Usage.NONE;
+        for (int i = 0; i < ofAccounts.size(); i++) {
+            OfAccount hold = ofAccounts.get(i);
+            if (hold.quota.equals(quota) && hold.position.isBefore(position) && !hold.job.equals(job)) {
+                sum = sum.plus(hold.amounts);
+            }
+        }
+        return sum;
+    }
+
+    /** Narrows {@code binds}, the claims that hold against the job, by what the job's own hold on the node passes. */
+    public Predicate<Precedence> narrow(Predicate<Precedence> binds, JobKey job, int ordinal, StateView view) {
+        List<OfNode> holds = on(ordinal, view);
+        for (int i = 0; i < holds.size(); i++) {
+            if (holds.get(i).job.equals(job)) {
+                return notBehind(holds.get(i).position, binds);
+            }
+        }
+        return binds;
+    }
+
+    /** The same for a quota or the limits. */
+    public Predicate<Precedence> narrow(Predicate<Precedence> binds, JobKey job, String quota) {
+        for (int i = 0; i < ofAccounts.size(); i++) {
+            OfAccount hold = ofAccounts.get(i);
+            if (hold.job.equals(job) && hold.quota.equals(quota)) {
+                return notBehind(hold.position, binds);
+            }
+        }
+        return binds;
+    }
+
+    private static Predicate<Precedence> notBehind(QueuePosition position, Predicate<Precedence> binds) {
+        return claim -> !position.isBefore(claim.position()) && binds.test(claim);
+    }
+
+    /** The holds on a quota or on the limits. */
+    public List<OfAccount> onAccount(String quota) {
+        return ofAccounts.isEmpty()
+                ? List.of()
+                : ofAccounts.stream().filter(hold -> hold.quota.equals(quota)).toList();
+    }
+}

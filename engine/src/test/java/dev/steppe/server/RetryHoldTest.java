@@ -1,0 +1,294 @@
+package dev.steppe.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.api.AllocationReport;
+import dev.steppe.api.EngineConfig;
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Reschedule;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A job keeps its place and its room across a retry or the loss of a member. The fleet has four units. */
+final class RetryHoldTest {
+    private static final long DELAY_MS = 5_000;
+    private static final long MINUTE_MS = 60_000;
+
+    private ManualEngine region = new ManualEngine();
+    private Scarce kind = Scarce.CPU;
+
+    @AfterEach
+    void close() {
+        region.close();
+    }
+
+    private TaskGroup group(int count, int units, long delayMs) {
+        return TaskGroup.of("g", count, kind.needing(units))
+                .withReschedule(new Reschedule(1, 3_600_000, delayMs, Reschedule.Growth.CONSTANT, 0, false));
+    }
+
+    private Job gang(MemberLoss loss, long delayMs) {
+        return Job.batch("train", group(2, 2, delayMs)).withAllAtOnce(true).withMemberLoss(loss);
+    }
+
+    private Job small(String id, int count) {
+        return ManualEngine.batch(id, count, kind.needing(1));
+    }
+
+    /** The job fills the fleet, and later work of the same priority waits. */
+    private void runBeforeSweep(Job job) {
+        kind.provide(region, "a", "b");
+        region.submit(job);
+        region.start("train");
+        region.submit(small("sweep", 9));
+    }
+
+    private void failOne() {
+        region.report(region.live("train").subList(0, 1), id -> AllocationReport.failed(id, "exit 1"));
+        endStopped();
+    }
+
+    private void endStopped() {
+        region.report(
+                region.engine.view().allocations(JobKey.of("train")).stream()
+                        .filter(Allocation::isShuttingDown)
+                        .toList(),
+                AllocationReport::complete);
+    }
+
+    private void assertLive(int trainCount, int sweepCount) {
+        assertEquals(
+                List.of(trainCount, sweepCount),
+                List.of(region.live("train").size(), region.live("sweep").size()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Scarce.class)
+    void aGangThatRestartsGetsAllItsRoomBack(Scarce scarce) {
+        kind = scarce;
+        runBeforeSweep(gang(MemberLoss.RESTART, DELAY_MS));
+        failOne();
+        assertLive(0, 0);
+
+        region.pass(DELAY_MS);
+        assertLive(2, 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Scarce.class)
+    void aMemberIsReplacedInItsOwnRoom(Scarce scarce) {
+        kind = scarce;
+        runBeforeSweep(gang(MemberLoss.REPLACE, DELAY_MS));
+        failOne();
+        assertLive(1, 0);
+
+        region.pass(DELAY_MS);
+        assertLive(2, 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Scarce.class)
+    void aJobThatIsSubmittedDuringTheDelayWaitsUntilTheHoldEnds(Scarce scarce) {
+        kind = scarce;
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 4, DELAY_MS)));
+        failOne();
+        region.submit(small("sweep", 9));
+        assertLive(0, 0);
+
+        region.must(region.engine.stop(JobKey.of("train")));
+        assertLive(0, 4);
+    }
+
+    @Test
+    void aServiceKeepsItsRoom() {
+        runBeforeSweep(Job.of("train", group(2, 2, DELAY_MS).withUpdate(Update.NONE)));
+        failOne();
+        region.pass(DELAY_MS);
+
+        assertLive(2, 0);
+    }
+
+    @Test
+    void aJobKeepsItsRoomWhileItsWorkerEndsItAfterTheTimeLimit() {
+        runBeforeSweep(Job.batch("train", group(2, 2, DELAY_MS).withMaxRunDuration(Duration.ofHours(1))));
+        region.pass(61 * MINUTE_MS + 1_000);
+        assertLive(0, 0);
+
+        endStopped();
+        region.pass(DELAY_MS);
+        assertLive(2, 0);
+    }
+
+    @Test
+    void aNewLeaderKeepsTheSameRoom(@TempDir Path directory) {
+        region.close();
+        region = new ManualEngine(EngineConfig.builder().directory(directory));
+        runBeforeSweep(gang(MemberLoss.RESTART, MINUTE_MS));
+        failOne();
+        region.restart();
+        assertLive(0, 0);
+
+        region.pass(MINUTE_MS);
+        assertLive(2, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESTART, 0, 4", "REPLACE, 1, 2"})
+    void aLongDelayKeepsNothing(MemberLoss loss, int trainCount, int sweepCount) {
+        runBeforeSweep(gang(loss, 11 * MINUTE_MS));
+        failOne();
+
+        assertLive(trainCount, sweepCount);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESTART, 0, 4", "REPLACE, 1, 2"})
+    void theLastAttemptKeepsNothing(MemberLoss loss, int trainCount, int sweepCount) {
+        runBeforeSweep(gang(loss, DELAY_MS));
+        failOne();
+        region.pass(DELAY_MS);
+        region.report(
+                region.live("train").stream()
+                        .filter(row -> row.previous() != null)
+                        .limit(1)
+                        .toList(),
+                id -> AllocationReport.failed(id, "exit 1"));
+
+        assertLive(trainCount, sweepCount);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Scarce.class)
+    void aHigherPriorityTakesTheRoomAndTheRestIsFreeAfterTenMinutes(Scarce scarce) {
+        kind = scarce;
+        region.must(region.engine.setReservation(ReservationConfig.OFF));
+        runBeforeSweep(gang(MemberLoss.RESTART, DELAY_MS));
+        region.submit(small("urgent", 1).withPriority(51));
+        failOne();
+        region.pass(DELAY_MS);
+        region.pass(9 * MINUTE_MS);
+        assertEquals(1, region.live("urgent").size());
+        assertLive(0, 0);
+
+        region.pass(MINUTE_MS);
+        assertLive(0, 3);
+    }
+
+    @Test
+    void aHigherPriorityPrefersOtherRoom() {
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 4, DELAY_MS)));
+        region.register(ManualEngine.node("wide"));
+        failOne();
+        region.submit(small("urgent", 1).withPriority(51));
+
+        assertEquals(List.of("wide"), region.nodesOf("urgent"));
+    }
+
+    @Test
+    void aRetryOfBackfillDoesNotDelayTheJobAhead() {
+        region.must(region.engine.setReservation(new ReservationConfig(0, true)));
+        kind.provide(region, "a");
+        region.submit(Job.batch("first", group(1, 2, DELAY_MS).withMaxRunDuration(Duration.ofHours(2))));
+        region.submit(ManualEngine.batch("wide", 1, kind.needing(4)));
+        region.submit(Job.batch("train", group(1, 2, MINUTE_MS).withMaxRunDuration(Duration.ofHours(1))));
+        failOne();
+        region.complete("first");
+
+        assertEquals(1, region.live("wide").size());
+    }
+
+    @Test
+    void aGangGetsItsNodeBackThatWasDownForAMinute() {
+        runBeforeSweep(gang(MemberLoss.RESTART, DELAY_MS));
+        Node lost = region.engine.view().node("a").orElseThrow().node();
+        region.must(region.engine.down("a"));
+        endStopped();
+        region.pass(MINUTE_MS);
+        assertLive(0, 0);
+
+        region.register(lost);
+        assertLive(2, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESTART, 0", "REPLACE, 0", "RESTART, 24", "REPLACE, 24"})
+    void aGangThatHasLostANodeReservesAtOnce(MemberLoss loss, long smallFirstHours) {
+        region.must(region.engine.setReservation(new ReservationConfig(120 * MINUTE_MS, true)));
+        region.must(region.engine.setQueuePolicy(QueuePolicy.ofMillis(smallFirstHours * 60 * MINUTE_MS, 0)));
+        runBeforeSweep(gang(loss, DELAY_MS));
+        region.register(Node.of("c", "dc1", new Resources(200, 8_000, 100_000)));
+        region.submit(small("late", 1));
+        region.must(region.engine.down("a"));
+        endStopped();
+        region.pass(20 * MINUTE_MS);
+        for (Allocation row : List.copyOf(region.live("sweep"))) {
+            region.report(List.of(row), AllocationReport::complete);
+        }
+        region.complete("late");
+
+        assertLive(2, 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CPU", "LIMIT"})
+    void aSmallerShareDoesNotTakeTheRoomOfAMember(Scarce scarce) {
+        kind = scarce;
+        region.must(region.engine.setReservation(new ReservationConfig(0, true)));
+        region.must(region.engine.setWeight("other", 1));
+        kind.provide(region, "a", "b");
+        region.submit(gang(MemberLoss.REPLACE, DELAY_MS));
+        region.submit(small("sweep", 9).named(new JobKey("other", "sweep"), "sweep"));
+        failOne();
+        region.pass(DELAY_MS);
+
+        assertLive(2, 0);
+    }
+
+    @Test
+    void aTimeLimitGivesTheRoomToASmallerShare() {
+        region.must(region.engine.setWeight("other", 1));
+        kind.provide(region, "a", "b");
+        region.submit(Job.batch("train", group(2, 2, DELAY_MS)));
+        JobKey other = new JobKey("other", "sweep");
+        region.submit(small("sweep", 9).named(other, "sweep"));
+        region.report(
+                region.live("train").subList(0, 1), id -> AllocationReport.ended(id, Allocation.Outcome.TIMED_OUT));
+
+        assertEquals(2, region.engine.view().allocations(other).size());
+    }
+
+    @Test
+    void anArrayThatWaitsGoesOnWithItsNextAllocation() {
+        runBeforeSweep(Job.batch("train", group(5, 1, MINUTE_MS)));
+        failOne();
+        assertLive(4, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"255, 0", "256, 1"})
+    void aLargeArrayKeepsNothing(int count, int sweepCount) {
+        region.register(Node.of("a", "dc1", new Resources(100 * count, 100_000, 100_000)));
+        region.submit(Job.batch("train", group(count, 1, DELAY_MS)), small("sweep", 9));
+        failOne();
+
+        assertLive(count - 1, sweepCount);
+    }
+}
