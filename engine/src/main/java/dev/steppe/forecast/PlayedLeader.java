@@ -19,6 +19,7 @@ import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.Planner;
 import dev.steppe.queue.QueueView;
+import dev.steppe.queue.Schedule;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -89,6 +90,7 @@ final class PlayedLeader {
         this.nowMs = nowMs;
         broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), () -> 0, planner.checks());
         broker.lead(state.view(), nowMs);
+        broker.resume(leaders == null ? Schedule.NONE : leaders.schedule());
     }
 
     private final class Requests implements BrokerOutput {

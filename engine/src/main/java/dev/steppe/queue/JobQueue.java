@@ -100,6 +100,10 @@ public final class JobQueue {
     /** After {@link #reset}: the jobs that are added before the next {@link #dispatch} keep these reservations. */
     public void resume(Schedule earlier) {
         schedule = earlier;
+        PastUse.Snapshot used = earlier.pastUse();
+        if (pastUse != null && used != null) {
+            pastUse.resume(used, Objects.requireNonNull(view).logTimeMs());
+        }
     }
 
     /** Returns whether past use was read anew. */
@@ -373,7 +377,7 @@ public final class JobQueue {
                 || published.view().index() != current.index()
                 || published.claims().retries() != kept
                 || matcher.haveClaimsChanged()) {
-            schedule = matcher.schedule();
+            schedule = pastUse == null ? matcher.schedule() : matcher.schedule().with(pastUse.snapshot());
             published = new QueueView(
                     current, matcher.claims(nowMs).beside(holds.byOrdinal()).beside(kept), schedule);
         }

@@ -13,9 +13,11 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -41,6 +43,8 @@ final class PastUse {
 
     private static final long STORE_MIN_MS = 1_000;
     private static final long STORE_MAX_MS = 300_000;
+    /** A snapshot grows to twice its size and so many changes more. */
+    private static final int SPARE_MIN = 64;
     /** Less than this fraction is forgotten. */
     private static final double FADED = 1e-9;
 
@@ -50,6 +54,31 @@ final class PastUse {
     private final TreeSet<String> unstored = new TreeSet<>();
     private NodeAmounts limits = NodeAmounts.NONE;
     private long storeMs = Long.MAX_VALUE;
+    private @Nullable Snapshot snapshot; // null = to be made anew when it is needed
+    /** How many more changes the snapshot takes before it is made anew. */
+    private int spareCount;
+
+    /**
+     * The exact past use of all namespaces at one moment, which the stored rows lag behind. Immutable: a list whose
+     * first element for a namespace and pool counts, so that a change costs O(1).
+     */
+    static final class Snapshot {
+        private final String namespace;
+        private final String pool;
+        private final double present;
+        private final double past;
+        private final long atMs;
+        private final @Nullable Snapshot earlier;
+
+        private Snapshot(String namespace, String pool, Use use, @Nullable Snapshot earlier) {
+            this.namespace = namespace;
+            this.pool = pool;
+            present = use.present;
+            past = use.past;
+            atMs = use.atMs;
+            this.earlier = earlier;
+        }
+    }
 
     /** Of one namespace in one pool. */
     private final class Use {
@@ -125,6 +154,7 @@ final class PastUse {
             use.past = 0;
             use.atMs = Math.max(use.atMs, view.logTimeMs());
         }
+        snapshot = null;
         unstored.add(namespace);
         storeMs = Math.min(storeMs, view.logTimeMs());
     }
@@ -209,6 +239,7 @@ final class PastUse {
             use.past = use.pastAt(nowMs);
             use.atMs = Math.max(use.atMs, nowMs);
             use.present = present;
+            snapshot = snapshot == null || spareCount-- == 0 ? null : new Snapshot(namespace, pool, use, snapshot);
             unstored.add(namespace);
             long delayMs = Math.max(STORE_MIN_MS, Math.min(STORE_MAX_MS, halfLifeMs / STORES_PER_HALF_LIFE));
             storeMs = Math.min(storeMs, nowMs + delayMs);
@@ -221,6 +252,34 @@ final class PastUse {
 
     private Use useOf(String namespace, String pool) {
         return byNamespace.computeIfAbsent(namespace, _ -> new TreeMap<>()).computeIfAbsent(pool, _ -> new Use());
+    }
+
+    /** Null if no namespace has used anything. Amortized O(1) for each change. */
+    @Nullable
+    Snapshot snapshot() {
+        if (snapshot == null && !byNamespace.isEmpty()) {
+            spareCount = SPARE_MIN;
+            byNamespace.forEach((namespace, pools) -> pools.forEach((pool, use) -> {
+                snapshot = new Snapshot(namespace, pool, use, snapshot);
+                spareCount++;
+            }));
+        }
+        return snapshot;
+    }
+
+    /** After {@link #read}: takes over the past from the snapshot of this view, or of an earlier one. */
+    void resume(Snapshot newest, long nowMs) {
+        Set<List<String>> seen = new HashSet<>(); // look-up only
+        for (Snapshot row = newest; row != null; row = row.earlier) {
+            if (seen.add(List.of(row.namespace, row.pool))) {
+                Use use = useOf(row.namespace, row.pool);
+                use.present = row.present;
+                use.past = row.past;
+                use.atMs = row.atMs;
+            }
+        }
+        snapshot = null;
+        updateAll(nowMs);
     }
 
     /** A fraction of the pool, from 0 to 1. */
@@ -238,6 +297,7 @@ final class PastUse {
         }
         byNamespace.forEach((namespace, pools) -> {
             if (pools.values().removeIf(use -> use.amounts.equals(NodeAmounts.NONE) && use.pastAt(nowMs) < FADED)) {
+                snapshot = null;
                 unstored.add(namespace);
             }
         });

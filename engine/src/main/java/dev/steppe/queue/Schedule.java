@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reservations of a queue in one view. Immutable, so that another queue can go on from it: the one that a forecast
@@ -14,8 +15,19 @@ public final class Schedule {
     private final List<Booking> bookings;
     private final int lowestPriority;
     private final long serviceStopMs;
+    private final PastUse.@Nullable Snapshot pastUse;
 
     Schedule(long viewIndex, List<Booking> bookings, int lowestPriority, long serviceStopMs) {
+        this(viewIndex, bookings, lowestPriority, serviceStopMs, null);
+    }
+
+    private Schedule(
+            long viewIndex,
+            List<Booking> bookings,
+            int lowestPriority,
+            long serviceStopMs,
+            PastUse.@Nullable Snapshot pastUse) {
+        this.pastUse = pastUse;
         this.viewIndex = viewIndex;
         this.bookings = bookings;
         this.lowestPriority = lowestPriority;
@@ -32,6 +44,16 @@ public final class Schedule {
             renewalMs = Math.min(renewalMs, booking.times().renewalMs());
         }
         return renewalMs;
+    }
+
+    /** The same with the past use by which it was ordered. */
+    Schedule with(PastUse.@Nullable Snapshot newPastUse) {
+        return new Schedule(viewIndex, bookings, lowestPriority, serviceStopMs, newPastUse);
+    }
+
+    /** Null if there is none. */
+    PastUse.@Nullable Snapshot pastUse() {
+        return pastUse;
     }
 
     long viewIndex() {

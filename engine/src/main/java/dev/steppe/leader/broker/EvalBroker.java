@@ -16,6 +16,7 @@ import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.FreedRoom;
 import dev.steppe.queue.JobQueue;
 import dev.steppe.queue.QueueView;
+import dev.steppe.queue.Schedule;
 import dev.steppe.queue.UnreadWaiters;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
@@ -100,6 +101,12 @@ public final class EvalBroker {
         List<Evaluation> urgent = unread.start(view);
         urgent.forEach(row -> observe(row, nowMs));
         urgent.forEach(row -> cancelEndedWait(row, view, nowMs));
+    }
+
+    /** After {@link #lead}: goes on from the schedule of another broker. Reads the whole queue at once. */
+    public void resume(Schedule earlier) {
+        queue.resume(earlier);
+        unread.read(Integer.MAX_VALUE);
     }
 
     /** Returns false if the evaluation has been read or concluded since the election. */
