@@ -57,7 +57,7 @@ final class Account {
     private Usage granted = Usage.NONE;
     /** The view in which it last got something back. */
     private long freedIndex;
-    /** The view in which its usage last changed, as far as is known. */
+    /** The view in which its usage or its amount last changed, as far as is known. */
     private long changedIndex;
     /** Whether it may have kept a demand from a node since it last grew. */
     private boolean hasRefused;
@@ -132,6 +132,7 @@ final class Account {
     /** Its amount was written in the current view. */
     void onLimit() {
         limit = id.limitIn(calendar.view());
+        changedIndex = calendar.view().index();
         onAllocation(true);
     }
 

@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quotas and limits that waiting jobs need, and which of them have changed. Valid until a quota or an assignment is
- * written. Owned by {@link JobQueue}.
+ * The quotas and limits that waiting jobs need, and which of them have changed. Valid until the assignment of a quota
+ * is written. Owned by {@link JobQueue}.
  */
 final class Accounts {
     private final Map<AccountId, Account> byId = new HashMap<>(); // look-up only
@@ -77,12 +77,13 @@ final class Accounts {
         }
     }
 
-    /** The limit was written or deleted in the current view. */
-    void onLimit(String name) {
-        Account account = byId.get(new AccountId(true, name));
+    /** The quota or limit was written or deleted in the current view. Returns whether a waiter has ever needed it. */
+    boolean onAmount(AccountId id) {
+        Account account = byId.get(id);
         if (account != null) {
             account.onLimit();
         }
+        return account != null;
     }
 
     /** Sets what jobs keep for their retries. */

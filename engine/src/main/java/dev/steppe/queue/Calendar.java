@@ -109,7 +109,7 @@ final class Calendar {
         return view;
     }
 
-    /** Switches to the next view, whose nodes have the same ordinals. The caller then reports each change in it. */
+    /** Switches to the next view. The caller then reports each change in it. */
     void onView(StateView after) {
         view = after;
         if (endingCount > ENDINGS_MAX) {
@@ -117,6 +117,19 @@ final class Calendar {
             roomsByPriority.clear();
             inUse.clear();
             endingCount = 0;
+        }
+    }
+
+    /** These ordinals mean other nodes in the current view, or none. */
+    void onRenumbering(BitSet ordinals) {
+        nodesOfJobs.clear();
+        for (int ordinal = ordinals.nextSetBit(0); ordinal >= 0; ordinal = ordinals.nextSetBit(ordinal + 1)) {
+            onNode(ordinal);
+            NodeEntry entry = ordinal < nodes.length ? nodes[ordinal] : null;
+            if (entry != null && entry.endings != null) {
+                endingCount -= entry.endings.size();
+                entry.endings = null;
+            }
         }
     }
 

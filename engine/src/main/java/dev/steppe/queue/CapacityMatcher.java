@@ -10,6 +10,7 @@ import dev.steppe.claim.RetryHolds;
 import dev.steppe.command.Heir;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -38,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the index of the waiters and the {@link Calendar} up to date with the views, and has reservations planned and
- * capacity granted. It lasts only while the settings stay the same and nodes keep their ordinals; a new one begins by
- * offering every node. Owned by {@link JobQueue}.
+ * capacity granted. It lasts while the rules stay the same. A new one {@linkplain #adopt adopts} all waiters, and then
+ * {@linkplain #offerEveryNode offers every node}. Owned by {@link JobQueue}.
  *
  * <p>A view only notes what has changed. {@link #match} then acts in a fixed order: jobs that have waited for long
  * enough move ahead, {@link ReservationTracker} corrects the reservations, and {@link Offers} grants what they leave.
@@ -111,15 +113,22 @@ final class CapacityMatcher {
         reservations = new ReservationTracker(settings, parts, context.previous());
         owners = new RoomOwners(parts, waiters, toWake::add);
         offers = new Offers(parts, index, reservations, wake, this::onOffer);
-        waiters.values().forEach(waiter -> waiter.position = positionOf(waiter));
-        for (Waiter waiter : waiters.values().stream().sorted(Waiter.ORDER).toList()) {
-            waiter.grants.clear();
-            waiter.refusedRound = -1;
-            waiter.hasTurn = false;
-            read(waiter);
-            waiter.demands.forEach(index::add);
-        }
-        claims.offer(0, view.nodeCount());
+    }
+
+    /** Reads a job that has waited before this matcher was made. */
+    void adopt(Waiter waiter, long newNowMs) {
+        nowMs = Math.max(nowMs, newNowMs);
+        waiter.position = positionOf(waiter);
+        waiter.grants.clear();
+        waiter.refusedRound = -1;
+        waiter.hasTurn = false;
+        read(waiter);
+        waiter.demands.forEach(index::add);
+    }
+
+    /** Any node may help any waiter, whose planner has worked under other rules. */
+    void offerEveryNode() {
+        claims.freedAll(parts.view());
     }
 
     Schedule schedule() {
@@ -131,8 +140,13 @@ final class CapacityMatcher {
     }
 
     void onView(StateView before, StateView after) {
+        BitSet renumbered = FreedNodes.renumbered(before, after);
+        List<Waiter> displaced = withdrawGrantsOn(renumbered);
         parts.calendar().onView(after);
         nowMs = Math.max(nowMs, after.logTimeMs());
+        if (!renumbered.isEmpty()) {
+            renumber(renumbered, before);
+        }
         boolean haveNodesChanged = before.nodeHash() != after.nodeHash();
         Shares shares = parts.shares();
         if (shares != null) {
@@ -143,7 +157,7 @@ final class CapacityMatcher {
             after.journal().forEachNode(ordinal -> onNode(ordinal, before));
             affected.addAll(subscribers.of(Event.NODE_CHANGED));
         }
-        followLimits(after);
+        followAccounts(after);
         reservations.onView(after);
         Set<Waiter> mounting = subscribers.of(Event.VOLUME_FREED);
         boolean areVolumesFreed = !mounting.isEmpty()
@@ -167,14 +181,60 @@ final class CapacityMatcher {
         if (areVolumesFreed) {
             affected.addAll(mounting);
         }
+        for (Waiter waiter : displaced) {
+            waiter.isOutdated = waiter.isWoken;
+            waiter.failedUnder = null;
+            waiter.attemptedUnder = null;
+            enter(waiter, nowMs);
+        }
         affected.forEach(this::reread);
+    }
+
+    /** Returns the waiters that have had grants on these nodes. They have no demands until they enter again. */
+    private List<Waiter> withdrawGrantsOn(BitSet ordinals) {
+        List<Waiter> displaced = ordinals.isEmpty() ? List.of() : new ArrayList<>();
+        for (int ordinal = ordinals.nextSetBit(0); ordinal >= 0; ordinal = ordinals.nextSetBit(ordinal + 1)) {
+            while (!claims.grantsOn(ordinal).isEmpty()) {
+                Waiter waiter = claims.grantsOn(ordinal).getFirst().demand.waiter;
+                withdraw(waiter);
+                waiter.demands.forEach(demand -> demand.ungrantedCount = 0); // None is in the index now.
+                displaced.add(waiter);
+            }
+        }
+        return displaced;
+    }
+
+    /** Nodes were removed, and others have taken their ordinals. All that concerns the other nodes stays. */
+    private void renumber(BitSet ordinals, StateView before) {
+        StateView view = parts.view();
+        parts.calendar().onRenumbering(ordinals);
+        Shares shares = parts.shares();
+        if (shares != null) {
+            shares.onRenumbering(ordinals, before, view);
+        }
+        reservations.onRenumbering(ordinals);
+        claims.truncate(view.nodeCount());
+        ordinals.get(0, view.nodeCount()).stream().forEach(this::onNode);
     }
 
     private void onNode(int ordinal, StateView before) {
         if (FreedNodes.isNewOrChanged(before, parts.view(), ordinal)) {
-            parts.calendar().onNode(ordinal);
-            claims.freed(ordinal, parts.view().index());
-            reservations.onNode(ordinal);
+            onNode(ordinal);
+        }
+    }
+
+    private void onNode(int ordinal) {
+        parts.calendar().onNode(ordinal);
+        claims.freed(ordinal, parts.view().index());
+        reservations.onNode(ordinal);
+    }
+
+    /** Some namespace has had a weight before, and some has one now. */
+    void onWeights(SortedMap<String, Integer> weights) {
+        Shares shares = parts.shares();
+        if (shares != null) {
+            shares.setWeights(weights);
+            reservations.onWeights();
         }
     }
 
@@ -184,9 +244,7 @@ final class CapacityMatcher {
         for (int ordinal = changed.nextSetBit(0);
                 ordinal >= 0 && ordinal < parts.view().nodeCount();
                 ordinal = changed.nextSetBit(ordinal + 1)) {
-            parts.calendar().onNode(ordinal);
-            claims.freed(ordinal, parts.view().index());
-            reservations.onNode(ordinal);
+            onNode(ordinal);
         }
         owners.onHolds(holds, changed);
     }
@@ -200,11 +258,15 @@ final class CapacityMatcher {
         }
     }
 
-    private void followLimits(StateView view) {
+    private void followAccounts(StateView view) {
         for (String key : view.journal().keys()) {
+            String quota = Quota.TABLE.keyOf(key);
+            if (quota != null && parts.accounts().onAmount(new AccountId(false, quota))) {
+                reservations.onGrowth();
+            }
             String name = RegionLimits.TABLE.keyOf(key);
             if (name != null) {
-                parts.accounts().onLimit(name);
+                parts.accounts().onAmount(new AccountId(true, name));
                 reservations.onGrowth();
                 Shares shares = parts.shares();
                 if (shares != null) {

@@ -37,7 +37,7 @@ final class ClaimTable {
     private final Int2ObjectHashMap<List<Reservation>> reservations = new Int2ObjectHashMap<>(); // look-up only
     private final BitSet offered = new BitSet();
     private final BitSet changed = new BitSet(); // since the last snapshot
-    private final long firstIndex;
+    private long firstIndex;
     /** No lower ordinal is offered. Without it, serving a whole fleet would take quadratic time. */
     private int offeredFrom;
 
@@ -100,6 +100,21 @@ final class ClaimTable {
         return retries;
     }
 
+    /** Every node counts as freed in this view. */
+    void freedAll(StateView view) {
+        firstIndex = view.index();
+        offer(0, view.nodeCount());
+    }
+
+    /** The fleet has shrunk to so many nodes. Nothing is claimed of the others. */
+    void truncate(int nodeCount) {
+        offered.clear(nodeCount, Math.max(nodeCount, offered.length()));
+        if (snapshot.length > nodeCount) {
+            snapshot = Arrays.copyOf(snapshot, nodeCount);
+        }
+        changed.clear(nodeCount, Math.max(nodeCount, changed.length()));
+    }
+
     long freedIndex(int ordinal) {
         return Math.max(firstIndex, ordinal < freedIndexes.length ? freedIndexes[ordinal] : 0);
     }
@@ -113,7 +128,7 @@ final class ClaimTable {
         }
         for (int block = 0; block < latestInBlock.length; block++) {
             int end = latestInBlock[block] > viewIndex ? Math.min(freedIndexes.length, (block + 1) * BLOCK_NODES) : 0;
-            for (int ordinal = block * BLOCK_NODES; ordinal < end; ordinal++) {
+            for (int ordinal = block * BLOCK_NODES; ordinal < Math.min(end, nodeCount); ordinal++) {
                 if (freedIndexes[ordinal] > viewIndex) {
                     nodes.set(ordinal);
                 }

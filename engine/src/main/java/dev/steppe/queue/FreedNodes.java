@@ -4,23 +4,35 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import java.util.BitSet;
 
 /** Finds the nodes that gained something for waiting jobs between two views. Stateless, any thread. */
 final class FreedNodes {
+    private static final BitSet NONE = new BitSet(0);
+
     private FreedNodes() {}
 
     /** Whether a node was removed, so that ordinals of {@code before} mean other nodes in {@code after}. */
     static boolean isRenumbered(StateView before, StateView after) {
+        return !renumbered(before, after).isEmpty();
+    }
+
+    /** The ordinals of {@code before} that mean another node in {@code after}, or none. Read-only. */
+    static BitSet renumbered(StateView before, StateView after) {
         if (before.nodeHash() == after.nodeHash()) {
-            return false;
+            return NONE;
         }
-        boolean isRenumbered = after.nodeCount() < before.nodeCount();
+        BitSet ordinals = new BitSet(0);
+        int keptCount = Math.min(before.nodeCount(), after.nodeCount());
+        ordinals.set(keptCount, before.nodeCount());
         for (int ordinal : after.journal().nodeOrdinals()) {
-            NodeRow old = ordinal < Math.min(before.nodeCount(), after.nodeCount()) ? before.nodeAt(ordinal) : null;
-            isRenumbered |= old != null
-                    && !old.node().id().equals(after.nodeAt(ordinal).node().id());
+            NodeRow old = ordinal < keptCount ? before.nodeAt(ordinal) : null;
+            if (old != null
+                    && !old.node().id().equals(after.nodeAt(ordinal).node().id())) {
+                ordinals.set(ordinal);
+            }
         }
-        return isRenumbered;
+        return ordinals;
     }
 
     /** Whether the allocation has ended, has given up its parts, or has taken a version of perhaps lower priority. */

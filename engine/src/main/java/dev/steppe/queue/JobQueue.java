@@ -11,7 +11,6 @@ import dev.steppe.command.Heir;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -22,8 +21,8 @@ import dev.steppe.verify.SinglePlacementCheck;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
@@ -43,17 +42,30 @@ import org.jspecify.annotations.Nullable;
  * with constraints on unique attributes or with taken ports or devices, once for each set of requirements; updates that
  * may replace their own allocations; gangs of distinct sizes; and those that wait for a volume, each of which costs a
  * planning attempt. The first job of a new size costs a pass over the nodes, unless it is plain batch work for which no
- * node had room. Removing a node, or changing a setting of the queue or a quota, rebuilds the index.
+ * node had room.
+ *
+ * <p>The index follows nodes that come and go, weights, and the amounts of quotas and limits. Any other change of the
+ * rules starts a new index, into which each {@link #dispatch} reads a few hundred waiters. Nothing is handed out before
+ * it has read them all, so the outcome is that of reading them at once.
  */
 public final class JobQueue {
+    /** So many waiters are indexed in a duty cycle, which takes a few milliseconds. */
+    static final int SLICE_COUNT = 256;
+
     private final LongConsumer wake;
     private final PluginChecks checks;
-    private final Map<JobKey, Waiter> waiters = new LinkedHashMap<>();
     private final ExtensionWaits extensions = new ExtensionWaits();
     private final MoveHolds holds = new MoveHolds();
     private final RetryHoldTracker retries = new RetryHoldTracker();
     private final SinglePlacementCheck heirCheck = new SinglePlacementCheck();
     private final OpenHeirs openHeirs = new OpenHeirs();
+    /** The waiters that the matcher has. */
+    private SequencedMap<JobKey, Waiter> indexed = new LinkedHashMap<>();
+    /** The others; all, while there is no matcher. */
+    private SequencedMap<JobKey, Waiter> unindexed = new LinkedHashMap<>();
+    /** Doubles whenever an unfinished index is dropped, so that a stream of changes cannot stop all scheduling. */
+    private long sliceCount = SLICE_COUNT;
+
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
     private CapacityMatcher.@Nullable Indexes indexes;
@@ -62,12 +74,14 @@ public final class JobQueue {
     /** What the next matcher goes on from. */
     private Schedule schedule = Schedule.NONE;
 
-    private QueuePolicy policy = QueuePolicy.NONE;
+    private QueueSettings settings = QueueSettings.NONE;
     private int lowestArrival = Integer.MAX_VALUE;
     /** The namespaces whose jobs may have asked for a higher time limit. Each change makes a new set. */
     private Set<String> extendingNamespaces = Set.of();
 
     private long idleRowCount;
+    /** Whether the matcher has yet to read waiters, or to match for the first time. */
+    private boolean isIndexing;
 
     /**
      * {@code wake} receives the id of each blocked evaluation that is to be planned, and calls {@link #woken};
@@ -80,7 +94,10 @@ public final class JobQueue {
 
     /** Forgets all waiters, and starts from {@code newView}; null = this server does not lead. */
     public void reset(@Nullable StateView newView) {
-        waiters.clear();
+        indexed.clear();
+        unindexed.clear();
+        isIndexing = false;
+        sliceCount = SLICE_COUNT;
         openHeirs.clear();
         extensions.clear();
         extendingNamespaces = Set.of();
@@ -108,8 +125,7 @@ public final class JobQueue {
 
     /** Returns whether past use was read anew. */
     private boolean readSettings(StateView current) {
-        QueueSettings settings = QueueSettings.of(current);
-        policy = settings.policy();
+        settings = QueueSettings.of(current);
         if (PastUse.halfLifeMsOf(settings) == (pastUse == null ? 0 : pastUse.halfLifeMs())) {
             return false;
         }
@@ -128,24 +144,26 @@ public final class JobQueue {
     public boolean onView(StateView after) {
         StateView before = Objects.requireNonNull(view);
         view = after;
-        idleRowCount = matcher != null && waiters.isEmpty()
-                ? idleRowCount + after.journal().rowCount()
-                : 0;
+        idleRowCount =
+                matcher != null && isEmpty() ? idleRowCount + after.journal().rowCount() : 0;
         boolean haveSettingsChanged = before.level() != after.level();
-        boolean haveQuotasChanged = false;
+        boolean haveRulesChanged = haveSettingsChanged || changesRules(before, after);
         boolean haveLimitsChanged = false;
         List<String> keys = after.journal().keys();
         for (int i = 0; i < keys.size(); i++) {
-            haveSettingsChanged |= QueueSettings.isStoredUnder(keys.get(i));
-            haveQuotasChanged |= Quota.isStoredUnder(keys.get(i));
-            haveLimitsChanged |= keys.get(i).startsWith(RegionLimits.TABLE.prefix());
+            String key = keys.get(i);
+            haveSettingsChanged |= QueueSettings.isStoredUnder(key);
+            haveRulesChanged |= (QueueSettings.isStoredUnder(key) && !key.startsWith(QueueSettings.WEIGHTS.prefix()))
+                    || (Quota.isStoredUnder(key) && !key.startsWith(Quota.TABLE.prefix()));
+            haveLimitsChanged |= key.startsWith(RegionLimits.TABLE.prefix());
         }
+        boolean hadWeights = !settings.weights().isEmpty();
         boolean isPastUseRead = haveSettingsChanged && readSettings(after);
+        haveRulesChanged |= isPastUseRead || hadWeights == settings.weights().isEmpty();
         if (pastUse != null && !isPastUseRead) {
             pastUse.onView(before, after, haveLimitsChanged);
         }
         BitSet changedHolds = holds.onView(before, after);
-        boolean haveRulesChanged = haveSettingsChanged || haveQuotasChanged || changesRules(before, after);
         retries.onView(after, haveRulesChanged);
         if (matcher == null) {
             return haveRulesChanged;
@@ -153,16 +171,36 @@ public final class JobQueue {
         boolean maySizesChange = haveLimitsChanged || before.nodeHash() != after.nodeHash();
         if (isIdle(after)
                 || haveRulesChanged
-                || FreedNodes.isRenumbered(before, after)
-                || (maySizesChange && !QueueOrder.of(policy, after).equals(matcher.order()))) {
-            matcher = null;
+                || (maySizesChange && !QueueOrder.of(settings.policy(), after).equals(matcher.order()))) {
+            dropMatcher();
         } else {
             matcher.onView(before, after);
-            if (!changedHolds.isEmpty()) {
+            if (haveSettingsChanged) {
+                matcher.onWeights(settings.weights());
+            }
+            if (!isIndexing && !changedHolds.isEmpty()) {
                 matcher.onHolds(holds.byOrdinal(), changedHolds);
             }
         }
         return haveRulesChanged;
+    }
+
+    private void dropMatcher() {
+        matcher = null;
+        sliceCount = isIndexing ? Math.min(Integer.MAX_VALUE, 2 * sliceCount) : sliceCount;
+        SequencedMap<JobKey, Waiter> rest = unindexed;
+        unindexed = indexed;
+        unindexed.putAll(rest);
+        indexed = new LinkedHashMap<>();
+    }
+
+    private @Nullable Waiter waiterOf(JobKey job) {
+        Waiter waiter = indexed.get(job);
+        return waiter == null ? unindexed.get(job) : waiter;
+    }
+
+    private boolean isEmpty() {
+        return indexed.isEmpty() && unindexed.isEmpty();
     }
 
     /**
@@ -178,7 +216,9 @@ public final class JobQueue {
             removeWaiter(blocked.job());
             return;
         }
-        Waiter waiter = waiters.computeIfAbsent(blocked.job(), _ -> new Waiter(blocked, current, nowMs));
+        boolean isIndexed = matcher != null && !unindexed.containsKey(blocked.job());
+        Waiter waiter = (isIndexed ? indexed : unindexed)
+                .computeIfAbsent(blocked.job(), _ -> new Waiter(blocked, current, nowMs));
         if (waiter.evalId != blocked.id()) {
             throw Invariant.broken("a job waits twice: evaluations", waiter.evalId, blocked.id());
         }
@@ -195,7 +235,7 @@ public final class JobQueue {
         waiter.isWoken = false;
         waiter.isHeir = false;
         waiter.isOutdated = false;
-        if (matcher != null) {
+        if (matcher != null && isIndexed) {
             matcher.enter(waiter, nowMs);
         }
     }
@@ -208,9 +248,10 @@ public final class JobQueue {
 
     private void removeWaiter(JobKey job) {
         openHeirs.remove(job);
-        Waiter waiter = waiters.remove(job);
+        unindexed.remove(job);
+        Waiter waiter = indexed.remove(job);
         if (matcher != null && isIdle(Objects.requireNonNull(view))) {
-            matcher = null;
+            dropMatcher();
         } else if (waiter != null && matcher != null) {
             matcher.leave(waiter);
         }
@@ -218,8 +259,8 @@ public final class JobQueue {
 
     /** The job is about to be planned; returns the index of the view that its planner needs. */
     public long woken(JobKey job) {
-        if (!extensions.woken(job) || waiters.containsKey(job)) {
-            Waiter waiter = Objects.requireNonNull(waiters.get(job));
+        if (!extensions.woken(job) || contains(job)) {
+            Waiter waiter = Objects.requireNonNull(waiterOf(job));
             waiter.isWoken = true;
             waiter.isHeir = false;
         }
@@ -234,7 +275,7 @@ public final class JobQueue {
      * @param isPlanning whether a job has such an evaluation
      */
     public List<Heir> heirsOf(FreedRoom room, int planningPriority, Predicate<JobKey> isPlanning) {
-        if (matcher == null) {
+        if (matcher == null || isIndexing) {
             return List.of();
         }
         int openPriority = Math.max(planningPriority, openHeirs.highestPriority());
@@ -244,7 +285,7 @@ public final class JobQueue {
                 waiter -> waiter.position.priority() < openPriority
                         || (waiter.allocationCount() == 1 && isPlanning.test(waiter.job)));
         for (Heir heir : heirs) {
-            Waiter waiter = Objects.requireNonNull(waiters.get(heir.job()));
+            Waiter waiter = Objects.requireNonNull(waiterOf(heir.job()));
             if (waiter.isHeir) {
                 openHeirs.add(heir, waiter.position.priority(), room.lastEnd());
             }
@@ -258,7 +299,7 @@ public final class JobQueue {
             return;
         }
         openHeirs.remove(heir.job());
-        Waiter waiter = waiters.get(heir.job());
+        Waiter waiter = waiterOf(heir.job());
         if (waiter != null && waiter.isHeir) {
             add(waiter.row, waiter.shortfall, null, nowMs);
         }
@@ -266,13 +307,13 @@ public final class JobQueue {
 
     /** Number of waiting jobs, woken or not. */
     public int size() {
-        return waiters.size();
+        return indexed.size() + unindexed.size();
     }
 
     /** The evaluation is about to be planned. */
     public void onArrival(Evaluation row) {
         lowestArrival = Math.min(lowestArrival, row.priority());
-        if (!waiters.isEmpty()
+        if (!isEmpty()
                 && row.type() == JobType.BATCH
                 && row.trigger() == Evaluation.Trigger.JOB_REGISTER
                 && !extendingNamespaces.contains(row.job().namespace())
@@ -295,16 +336,16 @@ public final class JobQueue {
 
     /** The position from which the job of {@code evaluation} competes for claimed nodes; null if no job waits. */
     public @Nullable QueuePosition positionOf(Evaluation evaluation) {
-        if (waiters.isEmpty()) {
+        if (isEmpty()) {
             return null;
         }
         StateView current = Objects.requireNonNull(view);
         QueuePosition byAge = QueuePosition.of(evaluation, current);
-        Waiter waiter = waiters.get(evaluation.job());
+        Waiter waiter = waiterOf(evaluation.job());
         if (waiter != null) {
             return new QueuePosition(byAge.priority(), waiter.position.sizeMs(), waiter.position.firstEvalId());
         }
-        JobVersion job = policy.smallFirstMs() == 0 ? null : current.job(evaluation.job());
+        JobVersion job = settings.policy().smallFirstMs() == 0 ? null : current.job(evaluation.job());
         QueuePosition extending =
                 job == null || published == null ? null : extensions.positionOf(byAge, job.spec(), published.claims());
         if (extending != null) {
@@ -315,12 +356,24 @@ public final class JobQueue {
 
     /** Whether the job waits, woken or not. */
     public boolean contains(JobKey job) {
-        return waiters.containsKey(job);
+        return waiterOf(job) != null;
     }
 
     /** Whether {@link #dispatch} has left work that it would do at once if it were called again. */
     public boolean hasBacklog() {
-        return matcher != null && !waiters.isEmpty() && matcher.hasBacklog();
+        return isIndexing || (matcher != null && !isEmpty() && matcher.hasBacklog());
+    }
+
+    /**
+     * Whether the last {@link #dispatch} has only indexed waiters. Its claims are outdated, so nothing may be planned.
+     */
+    public boolean isIndexing() {
+        return isIndexing;
+    }
+
+    /** What the last {@link #dispatch} has returned. */
+    public @Nullable QueueView published() {
+        return published;
     }
 
     /**
@@ -329,7 +382,7 @@ public final class JobQueue {
      * {@link Schedule#renewalMs}.
      */
     public long nextDeadlineMs() {
-        return matcher == null || waiters.isEmpty()
+        return matcher == null || isEmpty()
                 ? Long.MAX_VALUE
                 : Math.min(matcher.nextDeadlineMs(), retries.nextEndMs());
     }
@@ -348,8 +401,12 @@ public final class JobQueue {
     @SuppressWarnings("ReferenceEquality") // Each change of the holds makes a new object.
     public @Nullable QueueView dispatch(long nowMs) {
         RetryHolds kept = view == null ? RetryHolds.NONE : retries.at(view, nowMs);
-        if (waiters.isEmpty()) {
+        if (isEmpty()) {
             indexes = matcher == null ? null : indexes;
+            if (isIndexing) {
+                dropMatcher();
+                endIndexing();
+            }
             lowestArrival = Integer.MAX_VALUE;
             schedule = Schedule.NONE;
             extendingNamespaces = extensions.isEmpty() ? Set.of() : extendingNamespaces;
@@ -365,9 +422,11 @@ public final class JobQueue {
         if (matcher == null) {
             indexes = indexes == null ? new CapacityMatcher.Indexes() : indexes;
             matcher = new CapacityMatcher(
-                    current, new CapacityMatcher.Context(waiters, wake, checks, indexes, pastUse, schedule), nowMs);
-            matcher.onHolds(holds.byOrdinal(), holds.ordinals());
-            published = null;
+                    current, new CapacityMatcher.Context(indexed, wake, checks, indexes, pastUse, schedule), nowMs);
+            isIndexing = true;
+        }
+        if (isIndexing && !indexSlice(matcher, nowMs)) {
+            return published;
         }
         matcher.onRetries(kept);
         matcher.onExtensions(extendingNamespaces);
@@ -387,6 +446,28 @@ public final class JobQueue {
         return published;
     }
 
+    /** Returns whether the index is complete. */
+    private boolean indexSlice(CapacityMatcher next, long nowMs) {
+        for (long count = 0; count < sliceCount && !unindexed.isEmpty(); count++) {
+            Waiter waiter = unindexed.pollFirstEntry().getValue();
+            indexed.put(waiter.job, waiter);
+            next.adopt(waiter, nowMs);
+        }
+        if (!unindexed.isEmpty()) {
+            return false;
+        }
+        next.offerEveryNode();
+        next.onHolds(holds.byOrdinal(), holds.ordinals());
+        published = null;
+        endIndexing();
+        return true;
+    }
+
+    private void endIndexing() {
+        isIndexing = false;
+        sliceCount = SLICE_COUNT;
+    }
+
     private void wakeExtensions(Claims claims, long nowMs) {
         if (!extensions.isEmpty()) {
             extensions.wake(
@@ -400,7 +481,7 @@ public final class JobQueue {
 
     /** Reading a node costs about as much as following 16 rows, and 64 nodes are read at no noticeable cost. */
     private boolean isIdle(StateView current) {
-        return waiters.isEmpty() && idleRowCount >= 16L * (current.nodeCount() - 64);
+        return isEmpty() && idleRowCount >= 16L * (current.nodeCount() - 64);
     }
 
     private static boolean changesRules(StateView before, StateView after) {

@@ -119,6 +119,7 @@ final class MoveHolds {
             }
         }
         if (!held.isEmpty() && FreedNodes.isRenumbered(before, after)) {
+            changed.or(held);
             held.clear();
             byOrdinal = NO_HOLDS;
             changedNodeIds.addAll(nodes.keySet());

@@ -12,6 +12,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ final class ReservationTracker {
     /** Whether the earlier queue had the same view, and so the same settings and shares. */
     private boolean isCopy;
 
-    private boolean hasPlacedWithShares;
+    private boolean mustReorder;
 
     ReservationTracker(QueueSettings settings, QueueParts parts, Schedule previous) {
         this.settings = settings;
@@ -87,7 +88,7 @@ final class ReservationTracker {
         boolean needsLess = waiter.allocationCount() < booking.count() - known.placed.size();
         if (needsLess || !parts.reader().isPlain(waiter) || (hasProgressed && rivals.hasShares())) {
             pass.mark(known, Urgency.MUST_SEARCH);
-            hasPlacedWithShares |= hasProgressed && rivals.hasShares();
+            mustReorder |= hasProgressed && rivals.hasShares();
         } else {
             pass.mark(known, hasProgressed && !booking.awaitsAccount() ? Urgency.MAY_GAIN : Urgency.NONE);
         }
@@ -194,6 +195,17 @@ final class ReservationTracker {
         onGrowth();
     }
 
+    /** These ordinals mean other nodes in the current view, or none. */
+    void onRenumbering(BitSet ordinals) {
+        pass.onRenumbering(ordinals);
+    }
+
+    /** The shares have changed with the weights. */
+    void onWeights() {
+        rivals.forgetExtremes();
+        mustReorder = true;
+    }
+
     /** There may be more than before when all batch work has ended. */
     void onGrowth() {
         contenders.onGrowth();
@@ -243,14 +255,14 @@ final class ReservationTracker {
                 pass.mark(candidate, Urgency.MUST_SEARCH);
             }
         }
-        if (hasPlacedWithShares) {
+        if (mustReorder) {
             contenders.unsettleAll();
         }
-        if ((rivals.hasChanges() && !isCopy) || hasPlacedWithShares) {
+        if ((rivals.hasChanges() && !isCopy) || mustReorder) {
             pass.reorder(null);
         }
         rivals.clearChanges();
-        hasPlacedWithShares = false;
+        mustReorder = false;
 
         // A search may show that a holder takes no place, or that it does, which calls for another choice.
         do {

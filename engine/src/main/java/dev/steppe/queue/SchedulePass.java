@@ -93,6 +93,12 @@ final class SchedulePass {
         /** Whether a holder that has found nothing may find something now. */
         private boolean hasGrown;
 
+        void truncate(int nodeCount) {
+            for (BitSet ordinals : List.of(nodes, sooner, busier, narrowed)) {
+                ordinals.clear(nodeCount, Math.max(nodeCount, ordinals.length()));
+            }
+        }
+
         void clear() {
             nodes.clear();
             sooner.clear();
@@ -198,6 +204,21 @@ final class SchedulePass {
         }
         changes.narrowed.set(ordinal);
         onSooner(ordinal);
+    }
+
+    /** These ordinals mean other nodes in the current view, or none. A holder keeps the nodes that still exist. */
+    void onRenumbering(BitSet ordinals) {
+        for (Candidate holder : holders) {
+            if (holder.booking.nodes().stream().anyMatch(node -> ordinals.get(node.ordinal()))
+                    || holder.placed.stream().anyMatch(placed -> ordinals.get(placed.ordinal()))) {
+                publish(holder, holder.booking.carriedInto(parts.view()));
+                holder.booking.nodes().forEach(node -> changes.nodes.set(node.ordinal()));
+                holder.placed.removeIf(placed -> ordinals.get(placed.ordinal()));
+                holder.isMarked = true;
+                mark(holder, Urgency.MUST_SEARCH);
+            }
+        }
+        changes.truncate(parts.view().nodeCount());
     }
 
     /** An allocation of the node has freed something, or has another end. */

@@ -3,6 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Held;
 import dev.steppe.state.AllocationChanges;
@@ -33,13 +34,13 @@ final class Shares {
 
     private static final int ARENAS_MAX = 256;
 
-    private final SortedMap<String, Integer> weights;
     private final @Nullable PastUse pastUse;
     private final Map<String, Int2ObjectHashMap<Use>> byNode = new HashMap<>(); // by namespace; only summed
     /** By requirements, and by pairs of arenas. The order does not matter. */
     private final Map<Object, Choice> arenas = new HashMap<>();
 
     private final List<Arena> distinct = new ArrayList<>();
+    private SortedMap<String, Integer> weights;
     private StateView view;
     private NodeAmounts limits;
     private long nowMs;
@@ -207,6 +208,28 @@ final class Shares {
             distinct.clear();
         } else if (haveNodesChanged) {
             after.journal().forEachNode(ordinal -> follow(ordinal, before));
+        }
+    }
+
+    void setWeights(SortedMap<String, Integer> newWeights) {
+        weights = newWeights;
+        distinct.forEach(arena -> arena.tenants.clear());
+    }
+
+    /** These ordinals of {@code before} mean other nodes in {@code after}, or none. Precedes {@link #onView}. */
+    void onRenumbering(BitSet ordinals, StateView before, StateView after) {
+        arenas.clear();
+        distinct.clear();
+        for (Int2ObjectHashMap<Use> uses : byNode.values()) { // The order does not matter.
+            Int2ObjectHashMap<Use> moved = new Int2ObjectHashMap<>();
+            for (int ordinal = ordinals.nextSetBit(0); ordinal >= 0; ordinal = ordinals.nextSetBit(ordinal + 1)) {
+                Use use = uses.remove(ordinal);
+                NodeRow now = after.node(before.nodeAt(ordinal).node().id());
+                if (use != null && now != null) {
+                    moved.put(now.ordinal(), use);
+                }
+            }
+            uses.putAll(moved);
         }
     }
 

@@ -48,6 +48,8 @@ public final class UnreadWaiters {
 
     private Long2ObjectHashMap<Cohort> byHead = new Long2ObjectHashMap<>(); // look-up only
 
+    private boolean isOutdated;
+
     private static final class Cohort {
         /** The ids of its unread evaluations, in the order of the queue. */
         private final LongArrayQueue unread = new LongArrayQueue();
@@ -150,6 +152,16 @@ public final class UnreadWaiters {
         return cohorts.isEmpty();
     }
 
+    /** The rules have changed, so the jobs of one cohort may differ now. */
+    public void onRulesChanged() {
+        isOutdated = !cohorts.isEmpty();
+    }
+
+    /** Whether the heads no longer stand for the unread jobs, so that nothing may be granted before all are read. */
+    public boolean isOutdated() {
+        return isOutdated;
+    }
+
     /** The job of the evaluation is woken. If it was a head, reads the next job of its cohort. */
     public void onWoken(long evalId) {
         Cohort cohort = byHead.remove(evalId);
@@ -199,6 +211,7 @@ public final class UnreadWaiters {
 
     /** Forgets everything. */
     public void clear() {
+        isOutdated = false;
         cohorts.clear();
         vacancies.clear();
         byHead = byHead.isEmpty() ? byHead : new Long2ObjectHashMap<>();

@@ -264,6 +264,8 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
                 null,
                 Schedule.NONE);
         CapacityMatcher matcher = new CapacityMatcher(view, context, view.logTimeMs());
+        waiters.values().forEach(waiter -> matcher.adopt(waiter, view.logTimeMs()));
+        matcher.offerEveryNode();
         matcher.match(Integer.MAX_VALUE, view.logTimeMs());
         return matcher;
     }

@@ -34,6 +34,21 @@ final class SharesTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
+    void aNewWeightDecidesTheNextTurnOfJobsThatWaitAlready() {
+        world.write(QueueSettings.WEIGHTS.put("a", 1, Command.ANY_INDEX));
+        world.register(node("n", 5));
+        world.run(in("a", batch("a1", 1, 2)), in("b", batch("b1", 1, 1)), batch("filler", 2, 1));
+        world.run(in("b", batch("b2", 3, 1)), in("a", batch("a2", 1, 1)));
+        world.finish("filler");
+        assertEquals(Set.of("a1", "b1", "b2", "filler"), world.running());
+
+        world.write(QueueSettings.WEIGHTS.put("a", 4, Command.ANY_INDEX));
+        world.finish("filler");
+
+        assertEquals(Set.of("a1", "a2", "b1", "b2"), world.running());
+    }
+
+    @Test
     void convergesOnAQuarterAndThreeQuartersAsJobsEnd() {
         weigh(1, 3);
         world.reserve(new ReservationConfig(0, true));

@@ -57,6 +57,9 @@ public final class EvalBroker {
     /** So many jobs of an earlier leader's queue are read in a duty cycle, which takes about a millisecond. */
     private static final int READ_MAX = 128;
 
+    /** The same while nothing is leased before all are read. The queue only notes them then, and indexes them later. */
+    private static final int OUTDATED_READ_MAX = 8 * READ_MAX;
+
     private final BrokerConfig config;
     private final BrokerOutput output;
     private final NanoClock clock;
@@ -173,7 +176,7 @@ public final class EvalBroker {
         }
         shortfalls.clear();
         if (haveRulesChanged) {
-            unread.read(Integer.MAX_VALUE); // Jobs of one cohort may differ now.
+            unread.onRulesChanged();
         }
     }
 
@@ -228,8 +231,13 @@ public final class EvalBroker {
      */
     public @Nullable QueueView dispatch(long nowMs) {
         newestMs = nowMs;
-        unread.read(queue.hasBacklog() ? 0 : READ_MAX);
-        return queue.dispatch(nowMs);
+        unread.read(unread.isOutdated() ? OUTDATED_READ_MAX : queue.hasBacklog() ? 0 : READ_MAX);
+        return unread.isOutdated() ? queue.published() : queue.dispatch(nowMs);
+    }
+
+    /** Whether the claims that planners have are outdated, until further calls of {@link #dispatch} renew them. */
+    private boolean awaitsClaims() {
+        return queue.isIndexing() || unread.isOutdated();
     }
 
     /** Whether {@link #dispatch} has left work that it would do at once if it were called again. */
@@ -309,9 +317,9 @@ public final class EvalBroker {
         }
     }
 
-    /** Leases the next evaluation from {@code nowMs} on; null if none is ready. */
+    /** Leases the next evaluation from {@code nowMs} on; null if none is ready, or the queue builds its index. */
     public @Nullable Lease lease(long nowMs) {
-        TrackedEvaluation next = ready.poll();
+        TrackedEvaluation next = awaitsClaims() ? null : ready.poll();
         if (next == null) {
             return null;
         }
@@ -383,7 +391,7 @@ public final class EvalBroker {
 
     /** Number of evaluations that may be leased now. */
     public int readyCount() {
-        return ready.size();
+        return awaitsClaims() ? 0 : ready.size();
     }
 
     /** Whether an evaluation of the job is ready, leased or awaits another delivery. */

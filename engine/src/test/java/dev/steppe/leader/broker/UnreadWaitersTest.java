@@ -1,6 +1,8 @@
 package dev.steppe.leader.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.claim.Claims;
@@ -26,6 +28,7 @@ import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.PlannerFixture;
 import dev.steppe.queue.JobQueue;
+import dev.steppe.queue.QueueView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,6 +42,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new leader that has read only a part of a long queue, beside a queue that has read all of it. */
 final class UnreadWaitersTest implements BrokerOutput {
@@ -69,7 +73,7 @@ final class UnreadWaitersTest implements BrokerOutput {
         Evaluation fresh = world.submit(job("default", "fresh", 1));
         broker.onView(world.view(), world.nowMs());
 
-        broker.dispatch(world.nowMs());
+        dispatch();
 
         assertEquals(fresh, broker.lease(world.nowMs()).evaluation());
         assertTrue(broker.blockedCount() < JOB_COUNT / 3, broker.blockedCount() + " jobs were read");
@@ -134,14 +138,94 @@ final class UnreadWaitersTest implements BrokerOutput {
         assertEquals(JOB_COUNT - 1, broker.blockedCount());
     }
 
+    /** The first weight puts the jobs of the two namespaces into lanes of their own. */
     @Test
-    void readsEverythingOnceTheRulesChange() {
+    void readsEverythingOverSeveralDutyCyclesOnceTheRulesChangeAndLeasesNothingMeanwhile() {
         enqueue(Rule.AGE);
         lead();
-
+        dispatch();
         apply(new Command.WriteKeyValues(List.of(QueueSettings.WEIGHTS.put("b", 2, Command.ANY_INDEX))));
+        apply(new Command.RegisterNodes(List.of(node("large", 2_500))));
 
+        broker.dispatch(world.nowMs());
+
+        assertTrue(broker.blockedCount() < JOB_COUNT, broker.blockedCount() + " jobs were read");
+        assertNull(broker.lease(world.nowMs()));
+        assertSameDispatch();
         assertEquals(JOB_COUNT, broker.blockedCount());
+    }
+
+    @Test
+    void leasesNoNewJobBeforeItHasIndexedTheQueueUnderNewRules() {
+        enqueue(Rule.AGE);
+        lead();
+        readAll();
+        QueueView before = broker.dispatch(world.nowMs());
+        apply(reserveAfter(1_000));
+        Evaluation fresh = world.submit(job("default", "fresh", 1));
+        broker.onView(world.view(), world.nowMs());
+
+        assertSame(before, broker.dispatch(world.nowMs()));
+        assertNull(broker.lease(world.nowMs()));
+
+        assertEquals(world.view().index(), dispatch().view().index());
+        assertEquals(fresh, broker.lease(world.nowMs()).evaluation());
+    }
+
+    @Test
+    void schedulesAlthoughTheRulesChangeInEveryDutyCycle() {
+        enqueue(Rule.AGE);
+        lead();
+        readAll();
+        apply(new Command.RegisterNodes(List.of(node("large", 10))));
+
+        int cycleCount = 0;
+        for (; broker.lease(world.nowMs()) == null; cycleCount++) {
+            assertTrue(cycleCount < 10, "nothing is leased");
+            apply(reserveAfter(1_000 * (1 + cycleCount)));
+            broker.dispatch(world.nowMs());
+        }
+
+        assertTrue(cycleCount > 1, "the whole queue was indexed at once");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "weight", "quota"})
+    void keepsItsIndexWhenANodeGoesOrAWeightOrAQuotaChanges(String change) {
+        world.nodes(node("first", 1));
+        fixture.run(job("default", "small", 1));
+        enqueue(Rule.SHARES);
+        setUp(Rule.QUOTA);
+        lead();
+        readAll();
+        long any = Command.ANY_INDEX;
+
+        apply(
+                switch (change) {
+                    case "node" -> new Command.PurgeNode("first");
+                    case "weight" -> new Command.WriteKeyValues(List.of(QueueSettings.WEIGHTS.put("b", 2, any)));
+                    default ->
+                        new Command.WriteKeyValues(
+                                List.of(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(9_000, 0)), any)));
+                });
+
+        assertEquals(world.view().index(), broker.dispatch(world.nowMs()).view().index());
+    }
+
+    private static Command reserveAfter(long afterMs) {
+        return new Command.WriteKeyValues(
+                List.of(QueueSettings.OF_REGION.put("", new ReservationConfig(afterMs, true), Command.ANY_INDEX)));
+    }
+
+    /** Runs duty cycles until the claims are those of the newest view. */
+    private QueueView dispatch() {
+        for (int cycle = 0; ; cycle++) {
+            assertTrue(cycle < JOB_COUNT, "the indexing does not end");
+            QueueView queue = broker.dispatch(world.nowMs());
+            if (queue != null && queue.view().index() == world.view().index()) {
+                return queue;
+            }
+        }
     }
 
     /**
@@ -226,8 +310,11 @@ final class UnreadWaitersTest implements BrokerOutput {
     }
 
     private void assertSameDispatch() {
-        Claims expected = whole.dispatch(world.nowMs()).claims();
-        Claims claims = broker.dispatch(world.nowMs()).claims();
+        do {
+            whole.dispatch(world.nowMs());
+        } while (whole.isIndexing());
+        Claims expected = whole.published().claims();
+        Claims claims = dispatch().claims();
         Set<Long> woken = new TreeSet<>();
         for (Lease lease = broker.lease(world.nowMs()); lease != null; lease = broker.lease(world.nowMs())) {
             woken.add(lease.evaluation().id());
