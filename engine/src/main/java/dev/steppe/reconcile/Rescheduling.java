@@ -25,9 +25,6 @@ public final class Rescheduling {
     /** The number of attempts to remember under an unlimited policy. */
     private static final int REMEMBERED_MAX = 5;
 
-    /** Batch work that fails after this time counts all its attempts. It is the interval of the default policy. */
-    private static final long LONG_RUN_MS = 86_400_000;
-
     private Rescheduling() {}
 
     /**
@@ -35,12 +32,13 @@ public final class Rescheduling {
      *
      * <p>An interval limits the rate of attempts, so work that fails slowly would start again for ever. With one
      * attempt in 24 hours, a job that always fails after 30 hours has never had an attempt within the interval.
-     * Therefore the interval has no end for batch work that has timed out, or has lasted for {@link #LONG_RUN_MS}.
+     * Therefore the interval has no end for batch work that has timed out, or has lasted for
+     * {@link Reschedule#LONG_RUN_MS}.
      */
     public static Reschedule policyFor(
             Allocation allocation, Reschedule stated, JobType type, Predicate<ApplyRule> rules) {
         boolean isLong = allocation.status().endedAs(Allocation.Outcome.TIMED_OUT)
-                || failedAtMs(allocation) - allocation.history().createTimeMs() >= LONG_RUN_MS;
+                || failedAtMs(allocation) - allocation.history().createTimeMs() >= Reschedule.LONG_RUN_MS;
         if (!isLong || !type.runsToCompletion() || !rules.test(ApplyRule.LONG_WORK_COUNTS_ALL_ATTEMPTS)) {
             return stated;
         }

@@ -139,6 +139,31 @@ final class LongWorkTest {
         }
     }
 
+    /** What apply stores in a replacement, also when a server of a higher level replays the entry. */
+    @ParameterizedTest
+    @CsvSource({"4, 1", "5, 3"})
+    void aReplacementRemembersAllAttemptsFromLevelFiveOn(int level, int attemptCount, @TempDir Path directory) {
+        EngineConfig.Builder config = EngineConfig.builder().directory(directory);
+        try (ManualEngine region = new ManualEngine(config.maxLevel(level))) {
+            region.register(node("n"));
+            region.submit(batch(perHour(3)));
+            for (int run = 1; run <= 3; run++) {
+                region.start("j");
+                region.pass(30 * HOUR_MS);
+                region.fail("j");
+                region.pass(10_000);
+            }
+            assertEquals(attemptCount, attemptCountOf(region));
+        }
+        try (ManualEngine upgraded = new ManualEngine(config.maxLevel(5))) {
+            assertEquals(attemptCount, attemptCountOf(upgraded));
+        }
+    }
+
+    private static int attemptCountOf(ManualEngine region) {
+        return region.live("j").getFirst().history().tracker().attempts().size();
+    }
+
     @Test
     void aRegionOfLevelFourKeepsItsInterval(@TempDir Path directory) {
         try (ManualEngine region =

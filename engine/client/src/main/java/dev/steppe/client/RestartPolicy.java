@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.jobspec.GroupSettings.Restart;
+import dev.steppe.model.job.policy.Reschedule;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,8 +11,6 @@ import java.util.List;
  * restart of the client forgives nothing. Owned by the client's thread.
  */
 final class RestartPolicy {
-    private static final long DAY_MS = 86_400_000;
-
     private final List<Long> restartsMs;
     private long intervalStartMs;
 
@@ -61,7 +60,7 @@ final class RestartPolicy {
      */
     Decision decide(Restart settings, boolean endsBySuccess, long nowMs) {
         long lastedMs = nowMs - (restartsMs.isEmpty() ? intervalStartMs : restartsMs.getLast());
-        boolean countsAll = endsBySuccess && !settings.isDelaying() && lastedMs >= DAY_MS;
+        boolean countsAll = endsBySuccess && !settings.isDelaying() && lastedMs >= Reschedule.LONG_RUN_MS;
         if (!countsAll && nowMs - intervalStartMs >= settings.intervalMs()) {
             intervalStartMs = nowMs;
             restartsMs.clear();

@@ -17,6 +17,12 @@ public record Reschedule(
         Required.value("Reschedule.growth", growth);
     }
 
+    /**
+     * Batch work that fails after this time counts all its attempts, and its tasks all their restarts, whatever their
+     * intervals. It is a day, like the interval of {@link #OF_BATCH}.
+     */
+    public static final long LONG_RUN_MS = 86_400_000;
+
     /** Default of services: unlimited attempts, the first after 30 s, doubling up to an hour. */
     public static final Reschedule OF_SERVICE = new Reschedule(0, 0, 30_000, Growth.EXPONENTIAL, 3_600_000, true);
 
