@@ -31,6 +31,7 @@ public final class Claims {
     private final QueueOrder order;
     private final @Nullable MoveHold[] holds; // by ordinal
     private final RetryHolds retries;
+    private final @Nullable JobKey yieldingGang;
 
     /**
      * Claims in the view at {@code viewIndex}, at log time {@code nowMs}.
@@ -52,10 +53,17 @@ public final class Claims {
         future = null;
         holds = NO_HOLDS;
         retries = RetryHolds.NONE;
+        yieldingGang = null;
         order = QueueOrder.BY_AGE;
     }
 
-    private Claims(Claims other, QueueOrder order, @Nullable MoveHold[] holds, RetryHolds retries) {
+    private Claims(
+            Claims other,
+            QueueOrder order,
+            @Nullable MoveHold[] holds,
+            RetryHolds retries,
+            @Nullable JobKey yieldingGang) {
+        this.yieldingGang = yieldingGang;
         this.holds = holds;
         this.retries = retries;
         viewIndex = other.viewIndex;
@@ -77,6 +85,7 @@ public final class Claims {
         this.future = future;
         holds = NO_HOLDS;
         retries = RetryHolds.NONE;
+        yieldingGang = null;
         order = QueueOrder.BY_AGE;
     }
 
@@ -87,17 +96,27 @@ public final class Claims {
 
     /** The same claims in a queue with this order. */
     public Claims inOrder(QueueOrder newOrder) {
-        return new Claims(this, newOrder, holds, retries);
+        return new Claims(this, newOrder, holds, retries, yieldingGang);
     }
 
     /** The same claims beside the holds of moves: by ordinal, empty if there are none, and not written any more. */
     public Claims beside(@Nullable MoveHold[] newHolds) {
-        return newHolds.length == 0 ? this : new Claims(this, order, newHolds, retries);
+        return newHolds.length == 0 ? this : new Claims(this, order, newHolds, retries, yieldingGang);
     }
 
     /** The same claims beside the room that jobs keep for their retries. */
     public Claims beside(RetryHolds newRetries) {
-        return newRetries.isEmpty() ? this : new Claims(this, order, holds, newRetries);
+        return newRetries.isEmpty() ? this : new Claims(this, order, holds, newRetries, yieldingGang);
+    }
+
+    /** The same claims while this gang has to stop its members; null = none has. */
+    public Claims yielding(@Nullable JobKey gang) {
+        return gang == null ? this : new Claims(this, order, holds, retries, gang);
+    }
+
+    /** The gang that has to stop its members, because a gang ahead of it waits for their room; null if none. */
+    public @Nullable JobKey yieldingGang() {
+        return yieldingGang;
     }
 
     public RetryHolds retries() {
@@ -160,7 +179,8 @@ public final class Claims {
                 && quotaClaims.isEmpty()
                 && future == null
                 && holds.length == 0
-                && retries.isEmpty();
+                && retries.isEmpty()
+                && yieldingGang == null;
     }
 
     /** No node from this ordinal on is claimed. */

@@ -135,7 +135,12 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     private ReconcileResult reconciled(@Nullable JobVersion job) {
         return job != null && job.spec().holdsTasks()
                 ? Reconciler.ofBacklog(job, Backlog.waitingCountOf(view, job.key()))
-                : GangReconciler.reconcile(job, evaluation, view, rows -> reconcileInput(job, rows));
+                : GangReconciler.reconcile(job, evaluation, view, yields(), rows -> reconcileInput(job, rows));
+    }
+
+    /** A dry run shows what its own version changes. */
+    private boolean yields() {
+        return submitted == null && evaluation.job().equals(allClaims.yieldingGang());
     }
 
     /** See {@link Planner#explain}. */
@@ -452,6 +457,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
         BatchRun run = job == null ? BatchRun.NONE : BatchRun.with(view, job);
         boolean isStored = submitted == null
                 && changed == null
+                && !yields()
                 && (job == null || MemberLoss.of(job.spec()) == MemberLoss.REPLACE);
         EndedAllocations ended =
                 isStored ? planner.endedCache().of(job, run, view) : new EndedAllocations(job, run, view.level());

@@ -59,20 +59,22 @@ final class GangReconciler {
     /**
      * The changes for a service or batch job, gang or not.
      *
+     * @param yields whether a gang has to start again as a whole, as it is in a deadlock with another
      * @param input what the reconciler needs if the job has these allocations
      */
     static ReconcileResult reconcile(
             @Nullable JobVersion job,
             Evaluation evaluation,
             StateView view,
+            boolean yields,
             Function<AllocationCursor, ReconcileInput> input) {
         return job == null || job.stopped() || !job.spec().isGang()
                 ? Reconciler.reconcile(input.apply(view.cursorOfJob(evaluation.job())))
-                : new GangReconciler(job, evaluation, view, input).result();
+                : new GangReconciler(job, evaluation, view, input).result(yields);
     }
 
-    private ReconcileResult result() {
-        if (MemberLoss.of(job.spec()) == MemberLoss.REPLACE) {
+    private ReconcileResult result(boolean yields) {
+        if (MemberLoss.of(job.spec()) == MemberLoss.REPLACE && !yields) {
             Changes changes = new Changes(Reconciler.reconcile(input.apply(view.cursorOfJob(job.key()))));
             return changes.awaitsMember() && !changes.isUpdate() ? changes.withoutPlacements() : changes.wanted;
         }
@@ -80,6 +82,11 @@ final class GangReconciler {
                 .filter(row -> !row.isTerminal() && !row.origin().canary())
                 .toList();
         Changes changes = changesWithout(List.of(), live.isEmpty());
+        if (yields) {
+            return changesWithout(
+                            live.stream().filter(changes::isStoppedForRestart).toList(), true)
+                    .wanted;
+        }
         if (!live.isEmpty() && changes.losesMember(live.get(0))) {
             changes = changesWithout(
                     live.stream().filter(changes::isStoppedForRestart).toList(), true);
@@ -105,8 +112,9 @@ final class GangReconciler {
                 .toList();
         ReconcileResult wanted = Reconciler.reconcile(
                 input.apply(AllocationCursor.of(shown)), input.apply(AllocationCursor.of(disguised)));
-        StopReason reason =
-                view.follows(ApplyRule.GANGS_RESTART_WHOLE) ? StopReason.MEMBER_LOST : StopReason.NOT_NEEDED;
+        ApplyRule rule =
+                MemberLoss.of(job.spec()) == MemberLoss.RESTART ? ApplyRule.GANGS_RESTART_WHOLE : ApplyRule.GANGS_YIELD;
+        StopReason reason = view.follows(rule) ? StopReason.MEMBER_LOST : StopReason.NOT_NEEDED;
         List<Plan.Stop> stops = new ArrayList<>(wanted.stops());
         stopping.forEach(row -> stops.add(new Plan.Stop(row.id(), false, reason)));
         List<Placement> placements = wanted.placements().stream() // No other member may take the target of a move.

@@ -60,6 +60,7 @@ final class CapacityMatcher {
     private final Offers offers;
     private final ReservationTracker reservations;
     private final RoomOwners owners;
+    private final GangDeadlocks deadlocks;
     /** Demands that have become the first of their shapes since the last match. */
     private final List<Demand> entered = new ArrayList<>();
     /** Waiters whose position depends on their size, by the start of their wait. */
@@ -111,6 +112,7 @@ final class CapacityMatcher {
         parts = new QueueParts(calendar, claims, accounts, reader, shares);
         index = new WaiterIndex(parts);
         reservations = new ReservationTracker(settings, parts, context.previous());
+        deadlocks = new GangDeadlocks(parts);
         owners = new RoomOwners(parts, waiters, toWake::add);
         offers = new Offers(parts, index, reservations, wake, this::onOffer);
     }
@@ -158,6 +160,7 @@ final class CapacityMatcher {
             affected.addAll(subscribers.of(Event.NODE_CHANGED));
         }
         followAccounts(after);
+        deadlocks.onChange();
         reservations.onView(after);
         Set<Waiter> mounting = subscribers.of(Event.VOLUME_FREED);
         boolean areVolumesFreed = !mounting.isEmpty()
@@ -399,6 +402,7 @@ final class CapacityMatcher {
         parts.calendar().forget(waiter.job);
         if (waiter.isStalled) {
             setStalled(waiter.job, false);
+            deadlocks.remove(waiter);
         }
     }
 
@@ -442,6 +446,10 @@ final class CapacityMatcher {
         offers.serve(entered, nowMs);
         entered.clear();
         owners.followAccounts(nowMs);
+        Waiter yielding = deadlocks.check(nowMs);
+        if (yielding != null) {
+            toWake.add(yielding);
+        }
         // An idle duty cycle allocates nothing.
         if (!subscribers.of(Event.ACCOUNT_SHORT).isEmpty() || !toWake.isEmpty()) {
             wakeWithoutGrants();
@@ -462,7 +470,7 @@ final class CapacityMatcher {
     /** See {@link JobQueue#nextDeadlineMs}. */
     long nextDeadlineMs() {
         long promotionMs = bySize.isEmpty() ? Long.MAX_VALUE : bySize.first().sinceMs + order.smallFirstMs();
-        return Math.min(promotionMs, reservations.nextDeadlineMs());
+        return Math.min(Math.min(promotionMs, deadlocks.nextCheckMs()), reservations.nextDeadlineMs());
     }
 
     /** Whether the last match has left work to the next duty cycle. */
@@ -483,6 +491,12 @@ final class CapacityMatcher {
         }
     }
 
+    /** See {@link GangDeadlocks#yielding}. */
+    @Nullable
+    JobKey yieldingGang() {
+        return deadlocks.yielding();
+    }
+
     boolean haveClaimsChanged() {
         return claims.hasChanged() || parts.accounts().hasChanged() || reservations.hasChanged();
     }
@@ -491,7 +505,8 @@ final class CapacityMatcher {
         StateView view = parts.view();
         Accounts accounts = parts.accounts();
         return new Claims(view.index(), atMs, claims.snapshot(view), accounts.hasShares(), accounts.snapshot())
-                .inOrder(order);
+                .inOrder(order)
+                .yielding(deadlocks.yielding());
     }
 
     /** See {@link WaiterIndex#visitedCount}. */
@@ -531,6 +546,7 @@ final class CapacityMatcher {
     private void read(Waiter waiter) {
         if (waiter.isStalled) {
             setStalled(waiter.job, true);
+            deadlocks.add(waiter);
         }
         waiter.demands = parts.reader().demandsOf(waiter, parts.view());
         waiter.accounts = waiter.demands.size() == 1

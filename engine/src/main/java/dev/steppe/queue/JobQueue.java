@@ -435,6 +435,7 @@ public final class JobQueue {
                 || holds.isOwnView(published)
                 || published.view().index() != current.index()
                 || published.claims().retries() != kept
+                || !Objects.equals(published.claims().yieldingGang(), matcher.yieldingGang())
                 || matcher.haveClaimsChanged()) {
             schedule = pastUse == null ? matcher.schedule() : matcher.schedule().with(pastUse.snapshot());
             published = new QueueView(

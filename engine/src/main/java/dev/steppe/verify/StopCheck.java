@@ -19,6 +19,7 @@ import dev.steppe.move.MovesUnderWay;
 import dev.steppe.move.StoredMove;
 import dev.steppe.reconcile.SpecDifference;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.VerifyView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -145,14 +146,19 @@ final class StopCheck {
                 : "allocation " + id + " is stopped or updated twice";
     }
 
+    /** Whether a plan may stop allocations of the job with {@link Plan.StopReason#MEMBER_LOST}. */
+    private static boolean mayStopForLostMember(Job job, VerifyView view) {
+        return MemberLoss.of(job) == MemberLoss.RESTART
+                ? view.follows(ApplyRule.GANGS_RESTART_WHOLE)
+                : job.isGang() && view.follows(ApplyRule.GANGS_YIELD);
+    }
+
     /** The reason of a stop must match the state of the allocation; "not needed" is always valid. */
     private static @Nullable String ofReason(PlanContext context, Plan.Stop stop, AllocationCursor row) {
         boolean isTrue = switch (stop.reason()) {
             case NOT_NEEDED, LOST -> true;
             case MEMBER_LOST ->
-                !context.isJobGone()
-                        && MemberLoss.of(context.job().spec()) == MemberLoss.RESTART
-                        && context.view().follows(ApplyRule.GANGS_RESTART_WHOLE);
+                !context.isJobGone() && mayStopForLostMember(context.job().spec(), context.view());
             case PURGED -> context.isJobGone();
             case MIGRATING ->
                 (row.transition().migrate()

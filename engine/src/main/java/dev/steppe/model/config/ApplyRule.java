@@ -512,7 +512,12 @@ public enum ApplyRule {
      * Batch work that has timed out, or failed after a day, counts all its earlier attempts. Before, it counts those
      * within the interval of its policy, and may start again for ever.
      */
-    LONG_WORK_COUNTS_ALL_ATTEMPTS(5);
+    LONG_WORK_COUNTS_ALL_ATTEMPTS(5),
+    /**
+     * A plan may stop the members of any gang because it has lost one, as a gang in a deadlock does. Before, only a
+     * gang that restarts as a whole has that reason, and the members of another are stopped as not needed.
+     */
+    GANGS_YIELD(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 5;

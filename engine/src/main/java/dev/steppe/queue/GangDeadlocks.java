@@ -1,0 +1,207 @@
+package dev.steppe.queue;
+
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.feasible.Domains;
+import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the gang that has to stop its members because gangs wait for each other
+ * ({@code engine/docs/jobs/all-at-once.md#gangs-that-wait-for-each-other}). Owned by {@link CapacityMatcher}.
+ *
+ * <p>This is the detection of deadlocks by reduction. Suppose that all batch work ends, except the members of the gangs
+ * that have been {@linkplain Waiter#isStalled stalled} for {@link #WAIT_MS}. A gang that fits then will end too, and
+ * gives its room back. Those that remain are stuck. They are taken away from the last in the queue on, until a gang
+ * ahead fits. The gang that was taken last yields.
+ *
+ * <p>For example, gangs A, B and C have two members on a node each, and each loses a node for good. None can replace
+ * its member. A fits without C, so C yields. A runs and ends, and then B and C do.
+ *
+ * <p>The check counts amounts, requirements and accounts. A gang that waits for anything else counts as fitting.
+ */
+final class GangDeadlocks {
+    /** Yielding loses work, so a node has this long to return. */
+    static final long WAIT_MS = 3_600_000;
+
+    /** A check may read every live allocation, so it is not repeated for each view. */
+    private static final long CHECK_EVERY_MS = 60_000;
+
+    private final QueueParts parts;
+    private final Map<JobKey, Waiter> stalled = new LinkedHashMap<>();
+    private @Nullable JobKey yielding;
+    /** The log time at which a further gang has waited for long enough, or a change is looked at. */
+    private long nextCheckMs = Long.MAX_VALUE;
+
+    private long checkedMs;
+
+    GangDeadlocks(QueueParts parts) {
+        this.parts = parts;
+    }
+
+    /** The stalled gang is new, or its planner has answered. */
+    void add(Waiter gang) {
+        remove(gang);
+        stalled.put(gang.job, gang);
+        onChange();
+    }
+
+    void remove(Waiter gang) {
+        stalled.remove(gang.job);
+        yielding = gang.job.equals(yielding) ? null : yielding;
+    }
+
+    /** Nodes or allocations may have changed. */
+    void onChange() {
+        nextCheckMs = stalled.size() < 2 ? Long.MAX_VALUE : Math.min(nextCheckMs, checkedMs + CHECK_EVERY_MS);
+    }
+
+    long nextCheckMs() {
+        return nextCheckMs;
+    }
+
+    /** The gang whose planner is to stop its members; null if there is none. */
+    @Nullable
+    JobKey yielding() {
+        return yielding;
+    }
+
+    /** Returns the gang that yields from now on, which has to be woken; else null. */
+    @Nullable
+    Waiter check(long nowMs) {
+        if (nowMs < nextCheckMs) {
+            return null;
+        }
+        checkedMs = nowMs;
+        nextCheckMs = Long.MAX_VALUE;
+        List<Waiter> due = new ArrayList<>();
+        for (Waiter gang : stalled.values()) {
+            long dueMs = gang.row.blockage().since().logTimeMs() + WAIT_MS;
+            if (dueMs > nowMs) {
+                nextCheckMs = Math.min(nextCheckMs, dueMs);
+            } else if (!gang.replaces() && gang.demands.get(0).needs != null) {
+                due.add(gang);
+            }
+        }
+        due.sort(Waiter.ORDER);
+        Waiter found = due.size() < 2 ? null : new Reduction(due).find();
+        yielding = found == null ? null : found.job;
+        return found;
+    }
+
+    /** One check. Used once. */
+    private final class Reduction {
+        private final StateView view = parts.view();
+        private final List<Waiter> stuck;
+        /** By job, what the members without a time limit have of each node. Look-up only. */
+        private final Map<JobKey, Int2ObjectHashMap<NodeAmounts>> members = new HashMap<>();
+        /** By ordinal, what is free once all has ended but services and stuck gangs; null until it is read. */
+        private final @Nullable NodeAmounts[] rooms = new NodeAmounts[view.nodeCount()];
+
+        Reduction(List<Waiter> inOrder) {
+            stuck = inOrder;
+            for (Waiter gang : inOrder) {
+                Int2ObjectHashMap<NodeAmounts> byOrdinal = new Int2ObjectHashMap<>(); // its order has no effect
+                for (AllocationCursor live = view.cursorOfJob(gang.job); live.nextLive(live.position() + 1); ) {
+                    NodeRow node = view.node(live.nodeId());
+                    Ending ending = Ending.of(live, view);
+                    if (node != null && ending.endMs() == Ending.SOME_TIME) {
+                        byOrdinal.merge(node.ordinal(), ending.amounts(), NodeAmounts::plus);
+                    }
+                }
+                members.put(gang.job, byOrdinal);
+            }
+            stuck.removeIf(gang -> Objects.requireNonNull(members.get(gang.job)).isEmpty());
+            members.values().removeIf(Map::isEmpty);
+        }
+
+        @Nullable
+        Waiter find() {
+            for (int countBefore = Integer.MAX_VALUE; stuck.size() < countBefore; ) {
+                countBefore = stuck.size();
+                for (Waiter gang : List.copyOf(stuck)) {
+                    if (fits(gang)) {
+                        stuck.remove(gang);
+                        end(gang);
+                    }
+                }
+            }
+            // Once a gang is taken away, only the gangs ahead of it may profit.
+            for (int last = stuck.size() - 1; last > 0; last--) {
+                end(stuck.get(last));
+                if (stuck.subList(0, last).stream().anyMatch(this::fits)) {
+                    return stuck.get(last);
+                }
+            }
+            return null;
+        }
+
+        private void end(Waiter gang) {
+            Objects.requireNonNull(members.remove(gang.job)).keySet().forEach(ordinal -> rooms[ordinal] = null);
+        }
+
+        private NodeAmounts roomOn(int ordinal) {
+            NodeAmounts room = rooms[ordinal];
+            if (room == null) {
+                room = NodeAmounts.freeOn(ordinal, view);
+                for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                    Ending ending = Ending.of(live, view);
+                    long lastingMs = members.containsKey(ending.job()) ? Ending.SOME_TIME : Ending.NEVER;
+                    room = ending.endMs() < lastingMs ? room.plus(ending.amounts()) : room;
+                }
+                rooms[ordinal] = room;
+            }
+            return room;
+        }
+
+        private boolean fits(Waiter gang) {
+            for (Account account : gang.accounts) {
+                Usage lasting = parts.calendar()
+                        .outlook(account.id)
+                        .lasting(ending -> stalled.containsKey(ending.job()) && !members.containsKey(ending.job()));
+                if (!account.budgetBeside(lasting).fits(gang.partOf(account.id))) {
+                    return false;
+                }
+            }
+            Int2ObjectHashMap<NodeAmounts> left = new Int2ObjectHashMap<>(); // look-up only
+            return gang.demands.stream().allMatch(demand -> place(demand, left));
+        }
+
+        /** Whether all allocations of the demand find room; {@code left} has the nodes that the gang has taken from. */
+        private boolean place(Demand demand, Int2ObjectHashMap<NodeAmounts> left) {
+            Demand.Needs needs = Objects.requireNonNull(demand.needs);
+            Waiter gang = demand.waiter;
+            Domains domains = gang.topology.isRequired() ? parts.reader().domainsOf(gang, view) : null;
+            int home = domains == null ? Domains.NONE : DemandReader.homeOf(gang, domains, view);
+            GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
+            int missingCount = demand.count;
+            for (int ordinal = 0; ordinal < view.nodeCount() && missingCount > 0; ordinal++) {
+                if (!view.nodeAt(ordinal).isReady()
+                        || (domains != null && domains.ofNode(ordinal) != home)
+                        || !feasibility.meetsRequirements(ordinal)
+                        || (needs.isOnePerNode() && feasibility.reason(ordinal) != null)) {
+                    continue;
+                }
+                NodeAmounts room = left.containsKey(ordinal) ? left.get(ordinal) : roomOn(ordinal);
+                NodeAmounts need = needs.amounts().on(ordinal, view);
+                int count = room.fittingCount(need, needs.isOnePerNode() ? 1 : missingCount);
+                if (count > 0) {
+                    left.put(ordinal, room.minus(need.times(count)));
+                    missingCount -= count;
+                }
+            }
+            return missingCount == 0;
+        }
+    }
+}
