@@ -6,6 +6,7 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.DrainSpec;
@@ -320,6 +321,30 @@ public interface Engine extends WorkControl, AutoCloseable {
 
     /** The policy in the newest state; {@link QueuePolicy#NONE} if the region has none. */
     default QueuePolicy queuePolicy() {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
+
+    /**
+     * Sets the default and the highest time limit of batch work in the built-in node pools, and in those without their
+     * own ({@code engine/docs/jobs/jobs.md#default-and-highest-time-limits}). Stored jobs keep their limits. Refused
+     * below apply level 5.
+     */
+    default CompletableFuture<EngineAnswer> setTimeLimits(TimeLimitPolicy policy) {
+        return notSupported();
+    }
+
+    /**
+     * The same for the jobs of one node pool, which is stored if it was not. Refused for {@code default} and
+     * {@code all}, which follow the region.
+     *
+     * @param policy replaces both times of the region; null = the pool follows the region again
+     */
+    default CompletableFuture<EngineAnswer> setTimeLimits(String nodePool, @Nullable TimeLimitPolicy policy) {
+        return notSupported();
+    }
+
+    /** What applies to the jobs of this pool in the newest state: its own policy, or else that of the region. */
+    default TimeLimitPolicy timeLimits(String nodePool) {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 

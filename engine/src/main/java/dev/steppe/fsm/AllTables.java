@@ -31,6 +31,7 @@ import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.keyvalue.StopIntent;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.TagDetails;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.keyvalue.VolumeDetails;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -165,6 +166,8 @@ public final class AllTables {
             QueueSettings.OF_POOLS,
             QueueSettings.WEIGHTS,
             QueueSettings.POLICY,
+            TimeLimitSettings.OF_REGION,
+            TimeLimitSettings.OF_POOLS,
             StoredUse.TABLE,
             Quota.TABLE,
             Quota.ASSIGNMENTS,

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ChildCommands {
     private final JobCommands jobs;
     private final LegacyAdmission legacy;
+    private final PoolTimeLimits timeLimits = new PoolTimeLimits();
 
     /** @param jobs registers the children */
     ChildCommands(JobCommands jobs, LegacyAdmission legacy) {
@@ -67,7 +68,8 @@ final class ChildCommands {
         refusal = refusal == null && spellsSettings(item, state) ? JobReferences.check(state, child) : refusal;
         return refusal != null
                 ? entry.refused(refusal)
-                : jobs.register(entry, child, -1, item.submitTimeMs(), Trigger.JOB_REGISTER);
+                : jobs.register(
+                        entry, timeLimits.withDefault(child, state), -1, item.submitTimeMs(), Trigger.JOB_REGISTER);
     }
 
     /** Why {@code parent}, the row of {@code key}, cannot be dispatched; null if it can. */
@@ -142,7 +144,8 @@ final class ChildCommands {
             return entry.refused(refusal);
         }
         entry.state().noteLaunch(parent.key(), command.launchTimeMs());
-        return jobs.register(entry, child, -1, command.launchTimeMs(), Trigger.PERIODIC_JOB);
+        return jobs.register(
+                entry, timeLimits.withDefault(child, entry.state()), -1, command.launchTimeMs(), Trigger.PERIODIC_JOB);
     }
 
     private static boolean overlaps(EntryTx entry, Command.LaunchPeriodic command) {

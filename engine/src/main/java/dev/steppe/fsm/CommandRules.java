@@ -14,6 +14,7 @@ import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -120,6 +121,11 @@ public final class CommandRules {
         Refusal refusal = CommandTable.of(command).checkLevel(command, level);
         if (refusal == null && !ApplyRule.AMOUNTS_STAY_KNOWN.holdsAt(level) && writes(command, KnownAmounts.TABLE)) {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "declare or delete amounts");
+        }
+        if (refusal == null
+                && !ApplyRule.POOLS_LIMIT_TIME.holdsAt(level)
+                && (writes(command, TimeLimitSettings.OF_REGION) || writes(command, TimeLimitSettings.OF_POOLS))) {
+            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, TimeLimitSettings.ACTION);
         }
         if (refusal == null
                 && command instanceof Command.ChangeMoves moves

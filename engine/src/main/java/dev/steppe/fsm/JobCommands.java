@@ -47,6 +47,7 @@ final class JobCommands {
     private final ToLongFunction<Job> specHash;
     private final boolean takesShortcuts;
     private final LegacyAdmission legacy;
+    private final PoolTimeLimits timeLimits = new PoolTimeLimits();
 
     /** @param specHash computes the hash of a specification, by which unchanged submissions are recognized */
     JobCommands(ToLongFunction<Job> specHash, LegacyAdmission legacy, boolean takesShortcuts) {
@@ -72,7 +73,12 @@ final class JobCommands {
      * The source then belongs to the current version, also if that is unchanged. The evaluation gets its priority
      * before any view shows it.
      */
-    private CommandOutcome submit(EntryTx entry, Submission item) {
+    @SuppressWarnings("ReferenceEquality") // A job that gets no default is the same object.
+    private CommandOutcome submit(EntryTx entry, Submission given) {
+        Job limited = timeLimits.withDefault(given.job(), entry.state());
+        Submission item = limited == given.job()
+                ? given
+                : new Submission(limited, given.checkIndex(), given.submitTimeMs(), given.fields());
         Refusal refusal = legacy.check(item, entry.state());
         if (refusal != null) {
             return entry.refused(refusal);

@@ -322,7 +322,9 @@ public final class JobPolicy {
                         || (isUniform && request != Request.LAUNCH))) {
             return Refusal.of(RefusalCode.JOBS_REJECTED);
         }
-        return request != Request.SCALE_DOWN && Namespaces.areDeclared(state) ? checkNamespace(state, job) : null;
+        Refusal refusal =
+                request != Request.SCALE_DOWN && Namespaces.areDeclared(state) ? checkNamespace(state, job) : null;
+        return refusal != null ? refusal : PoolTimeLimits.check(job, state, request);
     }
 
     /**

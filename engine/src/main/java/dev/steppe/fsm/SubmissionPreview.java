@@ -24,10 +24,16 @@ public final class SubmissionPreview {
         return refusal != null ? refusal : Admission.check(state, job, request);
     }
 
+    /** The job with the default time limit that a submission would give it. */
+    public static Job withDefaults(StateView state, Job job) {
+        return new PoolTimeLimits().withDefault(job, state);
+    }
+
     /** The row that would be current afterwards: the stored one if the specification is unchanged. */
     public static JobVersion version(StateView state, Job job) {
         JobVersion current = state.job(job.key());
-        Job next = current == null ? job : Interpolation.successor(current.spec(), job);
+        Job limited = withDefaults(state, job);
+        Job next = current == null ? limited : Interpolation.successor(current.spec(), limited);
         long hash = new JobCodec().specHash(next);
         if (current != null && JobCommands.isUnchanged(current, hash)) {
             return current;

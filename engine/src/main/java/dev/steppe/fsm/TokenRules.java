@@ -7,6 +7,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
@@ -180,6 +181,7 @@ public final class TokenRules {
     /** Every other table needs a management token. */
     private static boolean mayWrite(Rights rights, Write write) {
         String pool = QueueSettings.OF_POOLS.keyOf(write.key());
+        pool = pool != null ? pool : TimeLimitSettings.OF_POOLS.keyOf(write.key());
         if (pool != null) {
             return rights.allows(Capability.NODE_POOL_WRITE, pool)
                     || (write.kind() == Kind.DELETE && rights.allows(Capability.NODE_POOL_DELETE, pool));
@@ -187,6 +189,7 @@ public final class TokenRules {
         return (RegionLimits.TABLE.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
                 || (KnownAmounts.TABLE.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
                 || (Quota.TABLE.keyOf(write.key()) != null && rights.allows(Capability.QUOTA_WRITE))
+                || (TimeLimitSettings.OF_REGION.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
                 || (QueueSettings.POLICY.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
                 || (QueueSettings.OF_REGION.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE));
     }

@@ -4,6 +4,7 @@ import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.Namespace;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.StateView;
@@ -22,7 +23,7 @@ final class JobsInFlight {
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private int settingsCount;
 
-    /** Whether an entry changes the level, the scheduler's configuration or a namespace. */
+    /** Whether an entry changes the level, the scheduler's configuration, a namespace or the time limits of a pool. */
     boolean changesSettings() {
         return settingsCount > 0;
     }
@@ -77,7 +78,9 @@ final class JobsInFlight {
         if (command instanceof Command.WithKeyValues combined) {
             return isOfSettings(combined.command()) || isOfSettings(combined.rows());
         } else if (command instanceof Command.WriteKeyValues rows) {
-            return rows.writes().stream().anyMatch(write -> Namespace.TABLE.keyOf(write.key()) != null);
+            return rows.writes().stream()
+                    .anyMatch(write ->
+                            Namespace.TABLE.keyOf(write.key()) != null || TimeLimitSettings.isStoredUnder(write.key()));
         }
         return command instanceof Command.SetSchedulerConfig
                 || command instanceof Command.DeclareNamespaces

@@ -21,6 +21,7 @@ import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.acl.TemplateRights;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.queue.QueueView;
@@ -207,6 +208,11 @@ public final class LeaderAgent implements WakeableAgent {
 
     /** Sets how the region orders its queue if it has no policy yet. Call it before the agent runs. */
     public void presetQueuePolicy(QueuePolicy policy) {
+        newRegion.preset(policy);
+    }
+
+    /** Sets the time limits of the region if it has stored none yet. Call it before the agent runs. */
+    public void presetTimeLimits(TimeLimitPolicy policy) {
         newRegion.preset(policy);
     }
 

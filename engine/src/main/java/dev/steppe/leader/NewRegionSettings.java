@@ -5,9 +5,11 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -23,11 +25,13 @@ final class NewRegionSettings {
     private final Proposals proposals;
     private @Nullable ReservationConfig presetReservation;
     private @Nullable QueuePolicy presetPolicy;
+    private @Nullable TimeLimitPolicy presetTimeLimits;
     /** Outlasts a term, and ends when a reservation is stored: a snapshot of an older region may be restored later. */
     private boolean areDefaultsDue;
 
     private boolean isReservationSettled;
     private boolean isPolicySettled;
+    private boolean areTimeLimitsSettled;
     private boolean hasTemplates;
     /** Ends when the row is stored: a snapshot of an older region may be restored later. */
     private boolean isStrictDue;
@@ -46,6 +50,10 @@ final class NewRegionSettings {
         presetPolicy = policy;
     }
 
+    void preset(TimeLimitPolicy policy) {
+        presetTimeLimits = policy;
+    }
+
     /** The server reads variables for templates. */
     void presetStrictTemplates() {
         hasTemplates = true;
@@ -59,13 +67,26 @@ final class NewRegionSettings {
         areDefaultsDue |= isNew;
         isReservationSettled = QueueSettings.OF_REGION.stored(view, "") != null;
         isPolicySettled = QueueSettings.POLICY.stored(view, "") != null;
+        areTimeLimitsSettled = TimeLimitSettings.OF_REGION.stored(view, "") != null;
         doWork(view, level);
     }
 
     /** @param level at which a command that is proposed now will be applied */
     int doWork(StateView view, int level) {
         areDefaultsDue = areDefaultsDue && QueueSettings.OF_REGION.stored(view, "") == null;
-        return proposeQueueSettings(level) + (isStrictDue ? proposeStrictTemplates(view, level) : 0);
+        return proposeQueueSettings(level)
+                + proposeTimeLimits(level)
+                + (isStrictDue ? proposeStrictTemplates(view, level) : 0);
+    }
+
+    private int proposeTimeLimits(int level) {
+        if (areTimeLimitsSettled || presetTimeLimits == null || !ApplyRule.POOLS_LIMIT_TIME.holdsAt(level)) {
+            return 0;
+        }
+        areTimeLimitsSettled = true;
+        proposals.proposeRepeatedly(
+                new Command.WriteKeyValues(List.of(TimeLimitSettings.OF_REGION.put("", presetTimeLimits, 0))));
+        return 1;
     }
 
     private int proposeStrictTemplates(StateView view, int level) {

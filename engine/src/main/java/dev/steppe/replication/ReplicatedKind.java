@@ -9,6 +9,7 @@ import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.NodePoolDetails;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
@@ -67,7 +68,7 @@ public enum ReplicatedKind {
             case TOKEN -> List.of(AclTables.TOKENS);
             case QUOTA -> List.of(Quota.TABLE);
             case NAMESPACE -> List.of(Namespace.TABLE, Quota.ASSIGNMENTS, QueueSettings.WEIGHTS);
-            case NODE_POOL -> List.of(NodePoolDetails.TABLE, QueueSettings.OF_POOLS);
+            case NODE_POOL -> List.of(NodePoolDetails.TABLE, QueueSettings.OF_POOLS, TimeLimitSettings.OF_POOLS);
         };
     }
 

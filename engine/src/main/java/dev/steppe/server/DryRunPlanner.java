@@ -114,7 +114,8 @@ final class DryRunPlanner {
             if (!plansChild) {
                 return new DryRun("", view.index(), row.version(), List.of());
             }
-            row = row.toBuilder().spec(row.spec().withLineage(Lineage.NONE)).build();
+            Job child = SubmissionPreview.withDefaults(view, row.spec().withLineage(Lineage.NONE));
+            row = row.toBuilder().spec(child).build();
         }
         // No further plan places the rest of an all-at-once job.
         PlannerConfig config = job.allAtOnce() ? WHOLE.withEntryBytes(basis.entryMaxBytes()) : WHOLE;

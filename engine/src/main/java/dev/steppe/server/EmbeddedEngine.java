@@ -42,6 +42,7 @@ import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.StopIntent;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.metrics.Metered;
 import dev.steppe.metrics.ServerMeter;
@@ -52,6 +53,7 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -771,6 +773,31 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
     }
 
     @Override
+    public CompletableFuture<EngineAnswer> setTimeLimits(TimeLimitPolicy policy) {
+        Write row = TimeLimitSettings.OF_REGION.put("", Required.value("policy", policy), Command.ANY_INDEX);
+        return propose(new Command.WriteKeyValues(List.of(row)));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> setTimeLimits(String nodePool, @Nullable TimeLimitPolicy policy) {
+        Required.value("nodePool", nodePool);
+        Write row = policy == null
+                ? TimeLimitSettings.OF_POOLS.delete(nodePool, Command.ANY_INDEX)
+                : TimeLimitSettings.OF_POOLS.put(nodePool, policy, Command.ANY_INDEX);
+        return leader.onceCurrent(view -> propose(new Command.WithKeyValues(
+                new Command.PutNodePool(view.pool(nodePool)), new Command.WriteKeyValues(List.of(row)))));
+    }
+
+    @Override
+    public TimeLimitPolicy timeLimits(String nodePool) {
+        Required.value("nodePool", nodePool);
+        return TimeLimitSettings.in(
+                sender.viewIf(rights ->
+                        rights.allows(Capability.OPERATOR_READ) || rights.allows(Capability.NODE_POOL_READ, nodePool)),
+                nodePool);
+    }
+
+    @Override
     public QueuePolicy queuePolicy() {
         return QueueSettings.of(sender.viewIf(rights -> rights.allows(Capability.OPERATOR_READ)))
                 .policy();
@@ -799,10 +826,14 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
     @Override
     public CompletableFuture<EngineAnswer> deleteNodePool(String name) {
         Command.DropNodePool drop = new Command.DropNodePool(Required.value("name", name));
-        Command.WriteKeyValues settings =
-                new Command.WriteKeyValues(List.of(QueueSettings.OF_POOLS.delete(name, Command.ANY_INDEX)));
-        return leader.onceCurrent(view ->
-                propose(view.follows(ApplyRule.QUEUE_HAS_SETTINGS) ? new Command.WithKeyValues(drop, settings) : drop));
+        Write reservation = QueueSettings.OF_POOLS.delete(name, Command.ANY_INDEX);
+        Write timeLimits = TimeLimitSettings.OF_POOLS.delete(name, Command.ANY_INDEX);
+        return leader.onceCurrent(view -> {
+            Command.WriteKeyValues settings = new Command.WriteKeyValues(
+                    view.follows(ApplyRule.POOLS_LIMIT_TIME) ? List.of(reservation, timeLimits) : List.of(reservation));
+            return propose(
+                    view.follows(ApplyRule.QUEUE_HAS_SETTINGS) ? new Command.WithKeyValues(drop, settings) : drop);
+        });
     }
 
     @Override

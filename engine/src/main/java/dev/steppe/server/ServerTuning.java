@@ -6,6 +6,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import java.util.function.UnaryOperator;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param memoryDisk keeps a log in memory from one server to the next; null = each has a new disk
  * @param planning changes the configuration of each planner
  * @param queuePolicy stored as the region's policy if it has none; null = the default of a new region
+ * @param timeLimits stored as those of the region if it has none; null = nothing is stored
  */
 @Internal
 public record ServerTuning(
@@ -32,7 +34,8 @@ public record ServerTuning(
         EngineEnvironment environment,
         @Nullable MemoryDisk memoryDisk,
         UnaryOperator<PlannerConfig> planning,
-        @Nullable QueuePolicy queuePolicy) {
+        @Nullable QueuePolicy queuePolicy,
+        @Nullable TimeLimitPolicy timeLimits) {
     /** Changes nothing. */
     public static final ServerTuning NONE = new ServerTuning(null, 0, AclTables.EXPIRED_TOKEN_AGE_MS);
 
@@ -64,19 +67,36 @@ public record ServerTuning(
                 EngineEnvironment.DEFAULT,
                 null,
                 UnaryOperator.identity(),
+                null,
                 null);
     }
 
     /** The same with another budget. */
     public ServerTuning withStateMaxBytes(long bytes) {
         return new ServerTuning(
-                heartbeats, archiveMaxBytes, expiredTokenMs, bytes, environment, memoryDisk, planning, queuePolicy);
+                heartbeats,
+                archiveMaxBytes,
+                expiredTokenMs,
+                bytes,
+                environment,
+                memoryDisk,
+                planning,
+                queuePolicy,
+                timeLimits);
     }
 
-    /** The same with another policy. */
-    public ServerTuning withQueuePolicy(@Nullable QueuePolicy policy) {
+    /** The same with other policies. */
+    public ServerTuning withPolicies(@Nullable QueuePolicy policy, @Nullable TimeLimitPolicy newTimeLimits) {
         return new ServerTuning(
-                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, environment, memoryDisk, planning, policy);
+                heartbeats,
+                archiveMaxBytes,
+                expiredTokenMs,
+                stateMaxBytes,
+                environment,
+                memoryDisk,
+                planning,
+                policy,
+                newTimeLimits);
     }
 
     ServerTuning with(EngineEnvironment newEnvironment) {
@@ -88,7 +108,8 @@ public record ServerTuning(
                 newEnvironment,
                 memoryDisk,
                 planning,
-                queuePolicy);
+                queuePolicy,
+                timeLimits);
     }
 
     ServerTuning with(MemoryDisk newDisk, UnaryOperator<PlannerConfig> newPlanning) {
@@ -100,7 +121,8 @@ public record ServerTuning(
                 environment,
                 newDisk,
                 newPlanning,
-                queuePolicy);
+                queuePolicy,
+                timeLimits);
     }
 
     /** Null if nodes never time out. */

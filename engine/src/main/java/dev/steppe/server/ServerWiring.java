@@ -15,6 +15,7 @@ import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -338,6 +339,10 @@ final class ServerWiring {
         QueuePolicy policy = tuning.queuePolicy();
         if (policy != null) {
             leader.presetQueuePolicy(policy);
+        }
+        TimeLimitPolicy timeLimits = tuning.timeLimits();
+        if (timeLimits != null) {
+            leader.presetTimeLimits(timeLimits);
         }
         if (world.declaresNamespaces()) {
             leader.declareNamespaces();

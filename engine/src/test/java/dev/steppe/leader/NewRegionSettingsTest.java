@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.server.ServerFixture;
@@ -38,6 +40,21 @@ final class NewRegionSettingsTest {
         assertEquals(0, settings.doWork(log.view(), 2));
 
         assertEquals(List.of(RESERVATION, STRICT), log.open());
+    }
+
+    @Test
+    void storesTheConfiguredTimeLimitsOnceItsLevelAllows() {
+        TimeLimitPolicy limits = TimeLimitPolicy.ofMillis(1_000, 2_000);
+        log.write(new Command.RaiseLevel(1));
+        settings.preset(limits);
+        settings.lead(log.view(), 4);
+        assertEquals(List.of(), log.open());
+
+        assertEquals(1, settings.doWork(log.view(), 5));
+        assertEquals(0, settings.doWork(log.view(), 5));
+        assertEquals(
+                List.of(new Command.WriteKeyValues(List.of(TimeLimitSettings.OF_REGION.put("", limits, 0)))),
+                log.open());
     }
 
     @Test

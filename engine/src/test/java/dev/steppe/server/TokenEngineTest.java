@@ -34,6 +34,7 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.DrainSpec;
@@ -253,6 +254,7 @@ final class TokenEngineTest {
                         SchedulerConfig.DEFAULT,
                         ReservationConfig.OFF,
                         QueuePolicy.NONE,
+                        TimeLimitPolicy.NONE,
                         NodePool.of("pool"),
                         DrainSpec.atOnce(),
                         AclPolicy.of("p"),

@@ -111,6 +111,7 @@ final class WarmUpRegion implements AutoCloseable {
                 EngineConfig.builder().inMemory().build().environment(),
                 null,
                 UnaryOperator.identity(),
+                null,
                 null);
         server = RegionServer.open(
                 new ServerConfig(raft, NO_DIRECTORY, ServerConfig.Lanes.NONE, work, new TreeMap<>(), "multiregion"),

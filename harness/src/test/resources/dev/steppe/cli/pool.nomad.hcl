@@ -1,4 +1,8 @@
 node_pool "gpu" {
+  time_limits {
+    default = "90m"
+    max     = "48h"
+  }
   description = "machines with accelerators"
 
   meta {

@@ -517,7 +517,9 @@ public enum ApplyRule {
      * A plan may stop the members of any gang because it has lost one, as a gang in a deadlock does. Before, only a
      * gang that restarts as a whole has that reason, and the members of another are stopped as not needed.
      */
-    GANGS_YIELD(5);
+    GANGS_YIELD(5),
+    /** The region and its node pools may have a default and a highest time limit. Before, neither can be stored. */
+    POOLS_LIMIT_TIME(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 5;

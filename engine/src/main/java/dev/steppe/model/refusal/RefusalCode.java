@@ -288,6 +288,11 @@ public enum RefusalCode {
     TASK_WAITS(5, Category.INDEX_CONFLICT, "job {job} is a task that waits already; cancel it, or use another id"),
     JOB_HOLDS_TASKS(
             5, Category.WRONG_STATE, "job {job} holds waiting tasks, and cannot be changed; stop it to cancel them"),
+    TIME_LIMIT_TOO_HIGH(
+            5,
+            Category.INVALID_JOB,
+            "group \"{group}\" of job \"{job}\" may run {limit}, but node pool \"{pool}\" allows at most {max}: submit"
+                    + " the job with a max_run_duration within that"),
     /** The request may be sent again once there is space. */
     DISK_FULL(5, Category.WRONG_STATE, "the disk of server {member} is full: free space in its data directory"),
     /** The request may be sent again once a majority of the servers writes. */

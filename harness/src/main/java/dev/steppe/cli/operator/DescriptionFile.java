@@ -65,6 +65,13 @@ final class DescriptionFile {
                         .put("After", reservation.text("after", "never"))
                         .put("ByPriority", reservation.flag("by_priority", true));
             }
+            json.putNull("TimeLimits");
+            if (pool.has("time_limits")) {
+                HclSection limits = pool.section("time_limits");
+                json.putObject("TimeLimits")
+                        .put("Default", limits.text("default", "off"))
+                        .put("Max", limits.text("max", "off"));
+            }
             if (pool.has("scheduler_config")) {
                 HclSection scheduler = pool.section("scheduler_config");
                 ObjectNode own = json.putObject("SchedulerConfiguration");

@@ -73,6 +73,7 @@ final class NodePoolCommands {
             String algorithm = scheduler.schedulerAlgorithm();
             Boolean oversubscribes = scheduler.memoryOversubscriptionEnabled();
             ApiQueue.Reservation reservation = pool.reservation();
+            ApiQueue.TimeLimits limits = pool.timeLimits();
             print(root -> root.set("pool", row), text -> {
                 text.line("node pool " + name() + ": " + pool.description());
                 text.line("algorithm: " + (algorithm.isEmpty() ? "that of the region" : algorithm));
@@ -82,6 +83,10 @@ final class NodePoolCommands {
                         + (reservation == null
                                 ? "as the region does"
                                 : "after " + reservation.after() + ", by priority " + onOff(reservation.byPriority())));
+                text.line("time limits: "
+                        + (limits == null
+                                ? "those of the region"
+                                : "default " + limits.defaultLimit() + ", highest " + limits.max()));
                 text.entries(pool.meta());
             });
             return 0;

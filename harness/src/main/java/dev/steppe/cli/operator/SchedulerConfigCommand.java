@@ -31,6 +31,8 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
         String after = config.reservation().after();
         ApiQueue.Policy policy = Objects.requireNonNullElse(
                 config.queuePolicy(), new ApiQueue.Policy(ApiQueue.Policy.OFF, ApiQueue.Policy.OFF));
+        ApiQueue.TimeLimits limits = Objects.requireNonNullElse(
+                config.timeLimits(), new ApiQueue.TimeLimits(ApiQueue.Policy.OFF, ApiQueue.Policy.OFF));
         print(root -> root.set("configuration", json), text -> {
             text.line("algorithm                  " + config.schedulerAlgorithm());
             text.line("preemption for service     " + onOff(preemption.serviceSchedulerEnabled()));
@@ -44,6 +46,8 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
             text.line("reserve nodes by priority  " + onOff(config.reservation().byPriority()));
             text.line("small jobs first for       " + policy.smallFirst());
             text.line("half-life of shares        " + policy.shareHalfLife());
+            text.line("default time limit         " + limits.defaultLimit());
+            text.line("highest time limit         " + limits.max());
         });
     }
 
@@ -142,6 +146,18 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
                 description = "After which time past use counts half in the share of a namespace.")
         private @Nullable String shareHalfLife;
 
+        @Option(
+                names = {"--default-time-limit", "-default-time-limit"},
+                paramLabel = "DURATION|off",
+                description = "The max_run_duration of batch work that states none.")
+        private @Nullable String defaultTimeLimit;
+
+        @Option(
+                names = {"--max-time-limit", "-max-time-limit"},
+                paramLabel = "DURATION|off",
+                description = "The highest max_run_duration of batch work.")
+        private @Nullable String maxTimeLimit;
+
         Change() {}
 
         @Override
@@ -158,7 +174,9 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
                             reserveAfter,
                             reservesByPriority,
                             smallFirst,
-                            shareHalfLife)
+                            shareHalfLife,
+                            defaultTimeLimit,
+                            maxTimeLimit)
                     .allMatch(Objects::isNull)) {
                 throw misused("nothing would change: name a setting");
             }
@@ -182,6 +200,8 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
             }
             setPolicy(config, "SmallFirst", smallFirst);
             setPolicy(config, "ShareHalfLife", shareHalfLife);
+            setTimeLimit(config, "Default", defaultTimeLimit);
+            setTimeLimit(config, "Max", maxTimeLimit);
             JsonNode written =
                     agent.put(PATH + "?cas=" + config.path("ModifyIndex").asLong(), config);
             if (!ApiJson.read(written, SchedulerConfiguration.Changed.class).updated()) {
@@ -200,6 +220,18 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
                         + " without max_level, and try again");
             }
             config.withObject("/QueuePolicy").put(name, time);
+        }
+
+        private static void setTimeLimit(ObjectNode config, String name, @Nullable String time) throws OperatingFault {
+            if (time == null) {
+                return;
+            }
+            if (!config.has("TimeLimits")) {
+                throw new OperatingFault(
+                        "this region cannot have a default or a highest time limit yet: upgrade all its"
+                                + " servers, without max_level, and try again");
+            }
+            config.withObject("/TimeLimits").put(name, time);
         }
 
         private static void set(ObjectNode node, String name, @Nullable Boolean value) {

@@ -124,6 +124,46 @@ final class QueueApiTest {
     }
 
     @Test
+    void givesBatchWorkTheTimeLimitsOfItsPool() throws Exception {
+        client.write(CONFIG, json("{'TimeLimits': {'Max': '48h'}}"));
+        client.write(CONFIG, json("{'TimeLimits': {'Default': '4h'}}"));
+        client.write(CONFIG, "{}");
+        assertEquals(
+                json("{'Default':'4h','Max':'48h'}"),
+                client.read(CONFIG).at("/SchedulerConfig/TimeLimits").toString());
+        assertEquals(
+                400,
+                client.send("PUT", CONFIG, json("{'TimeLimits': {'Max': '1h'}}"))
+                        .status());
+
+        client.write("/v1/node/pools", json("{'Name': 'short', 'TimeLimits': {'Max': '1h'}}"));
+        client.write("/v1/node/pools", json("{'Name': 'short'}"));
+        assertEquals(
+                json("{'Default':'off','Max':'1h'}"),
+                client.read("/v1/node/pool/short").path("TimeLimits").toString());
+        String batch = job("limited", 0, 16)
+                .replace("\"TaskGroups", json("'Type': 'batch', 'NodePool': 'short', 'TaskGroups"));
+        client.write("/v1/jobs", batch);
+        assertEquals(
+                3_600_000_000_000L,
+                client.read("/v1/job/limited")
+                        .at("/TaskGroups/0/MaxRunDuration")
+                        .asLong());
+        assertEquals(
+                "None",
+                client.write("/v1/job/limited/plan", batch).at("/Diff/Type").asText());
+        String raised = batch.replace("\"Count", json("'MaxRunDuration': 7200000000000, 'Count"));
+        for (String path : List.of("/v1/jobs", "/v1/job/limited/plan")) {
+            String response = client.send("PUT", path, raised).response().body();
+            assertTrue(response.contains("may run for 2h, but node pool \"short\" allows at most 1h"), response);
+        }
+
+        client.write("/v1/node/pools", json("{'Name': 'short', 'TimeLimits': null}"));
+        assertFalse(client.read("/v1/node/pool/short").has("TimeLimits"));
+        client.write(CONFIG, json("{'TimeLimits': {'Default': 'off', 'Max': 'off'}}"));
+    }
+
+    @Test
     void warnsThatHalfAReservationTurnsTheOtherHalfOff() throws Exception {
         for (String path : List.of(CONFIG, "/v1/node/pools")) {
             String name = path.equals(CONFIG) ? "" : "'Name': 'half', ";

@@ -68,6 +68,7 @@ final class ChangeDetails {
             .with("Job", JOB)
             .with("Reservation", Shape.of("After ByPriority"))
             .with("QueuePolicy", Shape.of("SmallFirst ShareHalfLife"))
+            .with("TimeLimits", Shape.of("Default Max"))
             .with("EvalOptions", Shape.of("ForceReschedule"))
             .with("Items", KEYS)
             .with("Meta", KEYS)

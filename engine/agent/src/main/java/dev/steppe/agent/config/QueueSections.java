@@ -3,25 +3,32 @@ package dev.steppe.agent.config;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocks {@code server.reservation} and {@code server.queue_policy}; each is null if it sets nothing. What a block
- * omits is as in a new region.
+ * The blocks {@code server.reservation}, {@code server.queue_policy} and {@code server.time_limits}; each is null if it
+ * sets nothing. What a block omits is as in a new region.
  */
 public record QueueSections(
-        @Nullable ReservationConfig reservation, @Nullable QueuePolicy policy) {
+        @Nullable ReservationConfig reservation,
+        @Nullable QueuePolicy policy,
+        @Nullable TimeLimitPolicy timeLimits) {
     private static final String AFTER = "after";
     private static final String BY_PRIORITY = "by_priority";
     private static final String SMALL_FIRST = "small_first";
     private static final String SHARE_HALF_LIFE = "share_half_life";
+    private static final String DEFAULT = "default";
+    private static final String MAX = "max";
     private static final String NEVER = "never";
     private static final String OFF = "off";
 
     static QueueSections read(ConfigSection server) {
         return new QueueSections(
-                reservationOf(server.section("reservation")), policyOf(server.section("queue_policy")));
+                reservationOf(server.section("reservation")),
+                policyOf(server.section("queue_policy")),
+                timeLimitsOf(server.section("time_limits")));
     }
 
     private static @Nullable ReservationConfig reservationOf(ConfigSection section) {
@@ -36,6 +43,17 @@ public record QueueSections(
         long smallFirstMs = timeMs(section, SMALL_FIRST, QueuePolicy.DEFAULT.smallFirstMs(), OFF, 0);
         long halfLifeMs = timeMs(section, SHARE_HALF_LIFE, QueuePolicy.DEFAULT.shareHalfLifeMs(), OFF, 0);
         return isSet ? QueuePolicy.ofMillis(smallFirstMs, halfLifeMs) : null;
+    }
+
+    private static @Nullable TimeLimitPolicy timeLimitsOf(ConfigSection section) {
+        boolean isSet = section.isUnread(DEFAULT) || section.isUnread(MAX);
+        long defaultMs = timeMs(section, DEFAULT, 0, OFF, 0);
+        long maxMs = timeMs(section, MAX, 0, OFF, 0);
+        if (maxMs != 0 && defaultMs > maxMs) {
+            section.problem(DEFAULT, "must not be above max");
+            return null;
+        }
+        return isSet ? TimeLimitPolicy.ofMillis(defaultMs, maxMs) : null;
     }
 
     /** A duration, or {@code word}, which stands for {@code wordMs}. */

@@ -47,6 +47,14 @@ final class ServerSettingTopics {
                             "Whether a waiting job holds capacity against jobs of lower priority at once. A"
                                     + " setting that the region has stored wins."),
                     new Entry(
+                            "server.time_limits.default",
+                            "The `max_run_duration` of batch work that states none, up to `8760h`, or `off`. Limits"
+                                    + " that the region has stored win."),
+                    new Entry(
+                            "server.time_limits.max",
+                            "The highest `max_run_duration` of batch work, up to `8760h`, or `off`. Limits that the"
+                                    + " region has stored win."),
+                    new Entry(
                             "server.queue_policy.small_first",
                             "How long small, short jobs pass a waiting job, up to `8760h`, or `off`. A policy that"
                                     + " the region has stored wins."),

@@ -3,6 +3,7 @@ package dev.steppe.agent.object;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.keyvalue.NodePoolDetails;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.state.StateView;
@@ -19,6 +20,7 @@ public record ApiNodePool(
         @Nullable Map<String, String> meta,
         @Nullable Scheduler schedulerConfiguration,
         @Omitted ApiQueue.@Nullable Reservation reservation,
+        @Omitted ApiQueue.@Nullable TimeLimits timeLimits,
         @JsonUnwrapped Indexes indexes) {
     /** An empty or null setting is inherited from the region. */
     public record Scheduler(
@@ -29,6 +31,7 @@ public record ApiNodePool(
     public static ApiNodePool of(NodePool pool, StateView view) {
         var details = NodePoolDetails.TABLE.get(view, pool.name());
         var reservation = QueueSettings.OF_POOLS.get(view, pool.name());
+        var timeLimits = TimeLimitSettings.OF_POOLS.get(view, pool.name());
         SchedulerConfig.Algorithm algorithm = pool.algorithm();
         Scheduler scheduler = new Scheduler(
                 algorithm == null ? "" : algorithm.name().toLowerCase(Locale.ROOT), pool.memoryOversubscription());
@@ -40,6 +43,7 @@ public record ApiNodePool(
                         : details.value().meta(),
                 scheduler.equals(Scheduler.INHERITED) ? null : scheduler,
                 reservation == null ? null : ApiQueue.Reservation.of(reservation.value()),
+                timeLimits == null ? null : ApiQueue.TimeLimits.of(timeLimits.value()),
                 Indexes.of(NodePoolDetails.TABLE.stored(view, pool.name())));
     }
 }

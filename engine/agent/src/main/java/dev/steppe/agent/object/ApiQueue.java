@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.ExpectedStart;
@@ -144,6 +145,18 @@ public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
 
         private static String text(long timeMs) {
             return timeMs == 0 ? OFF : duration(timeMs);
+        }
+    }
+
+    /** The default and the highest {@code MaxRunDuration} of batch work. */
+    @Schema("TimeLimits")
+    public record TimeLimits(
+            @JsonProperty("Default") @JsonPropertyDescription("a duration, or off")
+            String defaultLimit,
+
+            @JsonPropertyDescription("a duration, or off") String max) {
+        static TimeLimits of(TimeLimitPolicy policy) {
+            return new TimeLimits(Policy.text(policy.defaultLimitMs()), Policy.text(policy.maxLimitMs()));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.steppe.agent.object;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.state.StateView;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * How a region schedules.
  *
  * @param queuePolicy null below its apply level, so that what was read can be written to an older leader
+ * @param timeLimits null below their apply level, for the same reason
  */
 public record SchedulerConfiguration(
         String schedulerAlgorithm,
@@ -22,6 +24,7 @@ public record SchedulerConfiguration(
         boolean pauseEvalBroker,
         ApiQueue.Reservation reservation,
         @Omitted ApiQueue.@Nullable Policy queuePolicy,
+        @Omitted ApiQueue.@Nullable TimeLimits timeLimits,
         long createIndex,
         long modifyIndex) {
     /** The types of jobs that may preempt others. */
@@ -54,6 +57,9 @@ public record SchedulerConfiguration(
                 config.pausesPlanning(),
                 ApiQueue.Reservation.of(queue.region()),
                 view.follows(ApplyRule.QUEUE_HAS_A_POLICY) ? ApiQueue.Policy.of(queue.policy()) : null,
+                view.follows(ApplyRule.POOLS_LIMIT_TIME)
+                        ? ApiQueue.TimeLimits.of(TimeLimitSettings.in(view, ""))
+                        : null,
                 Indexes.of(Tables.SCHEDULER_CONFIGURED.stored(view, "")).createIndex(),
                 modifyIndex);
     }

@@ -62,7 +62,7 @@ final class ServerRole implements AutoCloseable {
                     own.expiry()
                             .tuning()
                             .withStateMaxBytes(RestoreRoom.ownBudgetBytes())
-                            .withQueuePolicy(own.queue().policy()),
+                            .withPolicies(own.queue().policy(), own.queue().timeLimits()),
                     world.with(network, views)
                             .with(new TaskVariableReader(keys(config, own)))
                             .withDeclaredNamespaces());

@@ -15,7 +15,6 @@ import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
-import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.NodePoolDetails;
@@ -50,6 +49,7 @@ final class NodePoolRoutes {
                     Field.text("SchedulerAlgorithm"),
                     Field.flag("MemoryOversubscriptionEnabled")),
             QueueSettingsJson.RESERVATION_FIELD,
+            QueueSettingsJson.TIME_LIMITS_FIELD,
             Field.warned("NodeIdentityTTL", "nodes are identified by their certificates"),
             Field.computed("CreateIndex"),
             Field.computed("ModifyIndex"),
@@ -151,10 +151,10 @@ final class NodePoolRoutes {
     }
 
     private static CompletionStage<Written> propose(
-            Region region, Command.Combinable command, Write details, List<Write> reservation) {
-        CompletionStage<Region.Done> done = reservation.isEmpty()
+            Region region, Command.Combinable command, Write details, List<Write> settings) {
+        CompletionStage<Region.Done> done = settings.isEmpty()
                 ? region.propose(command, details)
-                : region.propose(new Command.WithKeyValues(command, QueueSettingsJson.together(details, reservation)));
+                : region.propose(new Command.WithKeyValues(command, QueueSettingsJson.together(details, settings)));
         return done.thenApply(committed -> new Written(committed.index(), null));
     }
 
@@ -173,7 +173,6 @@ final class NodePoolRoutes {
                 call.region(),
                 new Command.DropNodePool(name),
                 NodePoolDetails.TABLE.delete(name, Command.ANY_INDEX),
-                QueueSettingsJson.removal(
-                        QueueSettings.OF_POOLS, name, call.region().access().view()));
+                QueueSettingsJson.ofDeletedPool(name, call.region().access().view()));
     }
 }

@@ -142,6 +142,7 @@ final class OperatorRoutes {
                                 Field.flag("PauseEvalBroker"),
                                 QueueSettingsJson.RESERVATION_FIELD,
                                 QueueSettingsJson.POLICY_FIELD,
+                                QueueSettingsJson.TIME_LIMITS_FIELD,
                                 Field.computed("CreateIndex"),
                                 Field.computed("ModifyIndex"))
                         .with("cas"),

@@ -9,9 +9,11 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.TimeLimitSettings;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,12 +32,46 @@ final class QueueSettingsJson {
     private static final String SHARE_HALF_LIFE = "ShareHalfLife";
     static final Field POLICY_FIELD = Field.object(POLICY, Field.text(SMALL_FIRST), Field.text(SHARE_HALF_LIFE));
 
+    private static final String TIME_LIMITS = "TimeLimits";
+    private static final String DEFAULT = "Default";
+    private static final String MAX = "Max";
+    static final Field TIME_LIMITS_FIELD = Field.object(TIME_LIMITS, Field.text(DEFAULT), Field.text(MAX));
+
     private QueueSettingsJson() {}
 
     /** The writes for the region's settings that {@code body} names. */
     static List<Write> ofRegion(JsonNode body, StateView view) {
-        return Stream.concat(reservationOf(body, view).stream(), policyOf(body, view).stream())
+        return Stream.of(reservationOf(body, view), policyOf(body, view), timeLimitsOf(body, view))
+                .flatMap(List::stream)
                 .toList();
+    }
+
+    private static List<Write> timeLimitsOf(JsonNode body, StateView view) {
+        TimeLimitPolicy stored = TimeLimitSettings.in(view, "");
+        TimeLimitPolicy policy = readTimeLimits(body, stored);
+        return policy.equals(stored)
+                ? List.of()
+                : atLevelOfTimeLimits(TimeLimitSettings.OF_REGION.put("", policy, Command.ANY_INDEX), view);
+    }
+
+    /** A time that {@code body} omits is that of {@code otherwise}. */
+    private static TimeLimitPolicy readTimeLimits(JsonNode body, TimeLimitPolicy otherwise) {
+        long defaultMs = timeMsOf(body, TIME_LIMITS, DEFAULT, otherwise.defaultLimitMs());
+        long maxMs = timeMsOf(body, TIME_LIMITS, MAX, otherwise.maxLimitMs());
+        if (maxMs != 0 && defaultMs > maxMs) {
+            throw Description.refusal(TIME_LIMITS + "." + DEFAULT + " (" + Times.text(defaultMs)
+                    + ") must not be above " + TIME_LIMITS + "." + MAX + " (" + Times.text(maxMs) + ")");
+        }
+        return TimeLimitPolicy.ofMillis(defaultMs, maxMs);
+    }
+
+    private static List<Write> atLevelOfTimeLimits(Write write, StateView view) {
+        if (!view.follows(ApplyRule.POOLS_LIMIT_TIME)) {
+            throw Description.refusal(
+                    TIME_LIMITS + " need all servers of the region at this release, without max_level:"
+                            + " upgrade the others, then try again");
+        }
+        return List.of(write);
     }
 
     private static List<Write> policyOf(JsonNode body, StateView view) {
@@ -44,8 +80,8 @@ final class QueueSettingsJson {
         }
         QueuePolicy stored = QueueSettings.of(view).policy();
         QueuePolicy policy = QueuePolicy.ofMillis(
-                timeMsOf(body.path(POLICY), SMALL_FIRST, stored.smallFirstMs()),
-                timeMsOf(body.path(POLICY), SHARE_HALF_LIFE, stored.shareHalfLifeMs()));
+                timeMsOf(body, POLICY, SMALL_FIRST, stored.smallFirstMs()),
+                timeMsOf(body, POLICY, SHARE_HALF_LIFE, stored.shareHalfLifeMs()));
         if (view.follows(ApplyRule.QUEUE_HAS_A_POLICY)) {
             return List.of(QueueSettings.POLICY.put("", policy, Command.ANY_INDEX));
         } else if (policy.equals(QueuePolicy.NONE)) {
@@ -55,14 +91,15 @@ final class QueueSettingsJson {
                 + " upgrade the others, then try again");
     }
 
-    private static long timeMsOf(JsonNode policy, String field, long storedMs) {
+    private static long timeMsOf(JsonNode body, String object, String field, long storedMs) {
+        JsonNode policy = body.path(object);
         if (!policy.hasNonNull(field)) {
             return storedMs;
         }
         String text = policy.path(field).asText();
         long timeMs = text.equals(ApiQueue.Policy.OFF) ? 0 : Times.durationMs(text);
         if (timeMs < 0 || timeMs > QueuePolicy.TIME_MAX_MS) {
-            throw Description.refusal(POLICY + "." + field + " must be a duration such as 24h, of at most 8760h, or "
+            throw Description.refusal(object + "." + field + " must be a duration such as 24h, of at most 8760h, or "
                     + ApiQueue.Policy.OFF);
         }
         return timeMs;
@@ -78,8 +115,34 @@ final class QueueSettingsJson {
                 : atLevel(QueueSettings.OF_REGION.put("", config, Command.ANY_INDEX), view);
     }
 
-    /** The write for a pool's setting in {@code body}; with null, the pool follows the region again. */
+    /** The writes for a pool's settings in {@code body}; with null, the pool follows the region again. */
     static List<Write> ofPool(String pool, JsonNode body, StateView view) {
+        return Stream.concat(reservationOf(pool, body, view).stream(), timeLimitsOf(pool, body, view).stream())
+                .toList();
+    }
+
+    /** The deletion of all settings of the pool. */
+    static List<Write> ofDeletedPool(String pool, StateView view) {
+        return Stream.concat(
+                        removal(QueueSettings.OF_POOLS, pool, view).stream(), withoutTimeLimits(pool, view).stream())
+                .toList();
+    }
+
+    private static List<Write> timeLimitsOf(String pool, JsonNode body, StateView view) {
+        if (body.hasNonNull(TIME_LIMITS)) {
+            TimeLimitPolicy policy = readTimeLimits(body, TimeLimitPolicy.NONE);
+            return atLevelOfTimeLimits(TimeLimitSettings.OF_POOLS.put(pool, policy, Command.ANY_INDEX), view);
+        }
+        return body.has(TIME_LIMITS) ? withoutTimeLimits(pool, view) : List.of();
+    }
+
+    private static List<Write> withoutTimeLimits(String pool, StateView view) {
+        return view.follows(ApplyRule.POOLS_LIMIT_TIME)
+                ? List.of(TimeLimitSettings.OF_POOLS.delete(pool, Command.ANY_INDEX))
+                : List.of();
+    }
+
+    private static List<Write> reservationOf(String pool, JsonNode body, StateView view) {
         if (body.hasNonNull(RESERVATION)) {
             return atLevel(QueueSettings.OF_POOLS.put(pool, read(body.path(RESERVATION)), Command.ANY_INDEX), view);
         }

@@ -218,13 +218,15 @@ public final class RouteNotes {
                     "PUT /v1/node/pool/{pool}",
                     "A `Reservation` overrides the region's. `null` removes the override, and omitting the"
                             + " field changes nothing. `After` or `ByPriority` is turned off if it is omitted, with a"
-                            + " warning. `NodeIdentityTTL` only causes a warning."),
+                            + " warning. `TimeLimits` override the region's in the same way, and an omitted time is `off`."
+                            + " `NodeIdentityTTL` only causes a warning."),
             entry(
                     "PUT /v1/operator/scheduler/configuration",
                     "A reservation is written `\"Reservation\": {\"After\": \"10m\", \"ByPriority\": true}`, and"
                             + " a policy `\"QueuePolicy\": {\"SmallFirst\": \"off\", \"ShareHalfLife\": \"24h\"}`."
                             + " Omitting either, or a time of the policy, changes nothing. A field that a reservation"
-                            + " omits is turned off, with a warning."),
+                            + " omits is turned off, with a warning. `\"TimeLimits\": {\"Default\": \"4h\", \"Max\":"
+                            + " \"off\"}` are changed like the policy."),
             entry(
                     "PUT /v1/operator/autopilot/configuration",
                     "An added server votes after `ServerStabilizationTime`. Redundancy zones and upgrade"

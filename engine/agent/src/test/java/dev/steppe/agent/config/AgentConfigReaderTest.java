@@ -10,6 +10,7 @@ import dev.steppe.agent.config.AgentConfigReader.Reading;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,6 +150,17 @@ final class AgentConfigReaderTest {
                 QueuePolicy.DEFAULT.toBuilder().smallFirst(Duration.ofHours(2)).build(),
                 server.queue().policy());
         assertRefused("small_first", content.replace("2h", "9000h"));
+    }
+
+    @Test
+    void readsTheTimeLimitsOfTheRegion() throws Exception {
+        assertNull(server(Map.of()).queue().timeLimits());
+        String content = SERVER.replace("id = 2", "id = 2\ntime_limits {\ndefault = \"2h\"\nmax = \"3h\"\n}");
+        AgentConfig.Server server = Objects.requireNonNull(
+                read(content, Map.of(), Map.of()).config().server());
+        assertEquals(
+                TimeLimitPolicy.ofMillis(7_200_000, 10_800_000), server.queue().timeLimits());
+        assertRefused("must not be above max", content.replace("2h", "4h"));
     }
 
     private static String reserving(String after) {

@@ -519,7 +519,7 @@ public final class JobWrites {
         boolean knowsClaims = LeaderForwarding.plansWithClaims(call, region);
         JsonNode options = call.options();
         Job whole = preserved(submitted.job(), preservation(options), state);
-        Job job = whole;
+        Job job = SubmissionPreview.withDefaults(state.view(), whole);
         region.checkUndeclared(view -> JobPolicy.checkNamespace(view, whole));
         Refusal refusal = SubmissionPreview.check(state.view(), job);
         if (refusal != null) {
