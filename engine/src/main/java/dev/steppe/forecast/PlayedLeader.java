@@ -10,11 +10,11 @@ import dev.steppe.leader.broker.BrokerConfig;
 import dev.steppe.leader.broker.BrokerOutput;
 import dev.steppe.leader.broker.EvalBroker;
 import dev.steppe.leader.broker.Lease;
+import dev.steppe.leader.broker.PlanningOrder;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
-import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.Planner;
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The broker and one planner of a leader on a {@link PlayedState}. It decides nothing: it passes on what the agents of
- * a server pass on, in the same order. In each {@link #cycle} the queue grants, the planner plans all leases on one
+ * a server pass on, in the same order. In each {@link #cycle} the queue grants, the planner plans its leases on one
  * view, and their plans share an entry. Owned by a {@link StartForecast}.
  */
 final class PlayedLeader {
-    /** As many as a planner agent holds. */
-    private static final int LEASES_MAX = 256;
+    /** A server applies a plan in the next duty cycle, and its applier answers after the planner's turn in that. */
+    private static final int RESPONSE_CYCLES = 2;
 
     // What these cost in steps, besides the nodes and allocations that are read for them.
     private static final int CYCLE_STEPS = 100;
@@ -47,16 +47,17 @@ final class PlayedLeader {
     private final Planner planner;
     private final Listener listener;
     private final EvalBroker broker;
-    /** The leases that are to be planned, in this order. */
-    private final ArrayDeque<Work> leased = new ArrayDeque<>();
-    /** The leases whose end the broker has not heard of yet. */
-    private final List<Runnable> responses = new ArrayList<>();
+    private final PlanningOrder<Work> order = new PlanningOrder<>(_ -> true);
+    /** The leases whose plans have an outcome that the planner has not heard of yet, the oldest first. */
+    private final ArrayDeque<Judged> judged = new ArrayDeque<>();
     /** The commands of the broker. */
     private final List<Conclusion> conclusions = new ArrayList<>();
 
     private @Nullable QueueView shown;
     private long nowMs;
     private long firstEventMs = Long.MAX_VALUE;
+    private long cycleCount;
+    private int leaseCount;
     private long lastSequence;
     private long stepCount;
 
@@ -69,18 +70,19 @@ final class PlayedLeader {
         void onFault(JobKey job);
     }
 
-    private static final class Work {
-        private final Lease lease;
-        private final EvaluationRun run;
-        private @Nullable Plan plan;
+    private static final class Work extends PlanningOrder.Work {
         private Claims claims = Claims.NONE;
         private boolean hasPlaced;
 
         Work(Lease lease, Planner planner) {
-            this.lease = lease;
-            run = EvaluationRun.pipelined(planner, lease.evaluation(), lease.waitIndex());
+            super(lease, planner);
         }
     }
+
+    private record Planned(Work work, Plan plan) {}
+
+    /** The plan was in the entry at {@code index}, and the planner hears of it in {@code dueCycle}. */
+    private record Judged(Planned planned, PlanOutcome outcome, long index, long dueCycle) {}
 
     /** Goes on from {@code leaders}, or like a new leader if that is null. The planner must have seen no view. */
     PlayedLeader(PlayedState state, @Nullable QueueView leaders, Planner planner, Listener listener, long nowMs) {
@@ -155,44 +157,38 @@ final class PlayedLeader {
         stepCount += Math.max(0, broker.queueStepCount() - queueStepCount)
                 + CYCLE_STEPS
                 + view().nodeCount() / NODES_PER_STEP;
-        while (leased.size() < LEASES_MAX && broker.readyCount() > 0) {
-            leased.add(new Work(Objects.requireNonNull(broker.lease(nowMs)), planner));
+        for (; leaseCount < PlanningOrder.LEASES_MAX && broker.readyCount() > 0; leaseCount++) {
+            order.add(new Work(Objects.requireNonNull(broker.lease(nowMs)), planner));
         }
-        boolean hasWork = !leased.isEmpty() || !responses.isEmpty() || !conclusions.isEmpty() || broker.hasBacklog();
+        boolean hasWork = leaseCount > 0 || !conclusions.isEmpty() || broker.hasBacklog();
         if (!conclusions.isEmpty()) {
             state.apply(new Command.ConcludeEvaluations(state.term(), conclusions), nowMs);
             conclusions.clear();
         }
+        cycleCount++;
+        while (!judged.isEmpty() && judged.getFirst().dueCycle <= cycleCount) {
+            onOutcome(judged.removeFirst());
+        }
         submit(planLeases());
+        commit();
         return hasWork;
     }
 
-    /** Plans the leases up to the first that has to wait for the plans before it. Returns those that have a plan. */
-    private List<Work> planLeases() {
-        List<Work> planned = new ArrayList<>();
-        List<Work> aside = new ArrayList<>();
-        while (!leased.isEmpty() && mayPass(leased.getFirst(), aside)) {
-            Work work = leased.removeFirst();
+    private List<Planned> planLeases() {
+        List<Planned> planned = new ArrayList<>();
+        long lastVisitCount = planner.visitedNodeCount() + PlanningOrder.CYCLE_VISITS_MAX;
+        Work work = order.begin(planner, view()) ? order.next(planner, view(), true) : null;
+        while (work != null) {
             work.claims = claims();
             stepCount += ATTEMPT_STEPS;
             switch (plan(work)) {
-                case Step.Submit submit -> {
-                    work.plan = submit.plan();
-                    planned.add(work);
-                }
-                case Step.Await _ -> aside.add(work);
+                case Step.Submit submit -> planned.add(new Planned(work, submit.plan()));
+                case Step.Await _ -> order.stepAside(work);
                 case Step.Conclude end -> respond(work, end);
             }
-        }
-        for (Work work : aside.reversed()) {
-            work.run.stopWaiting();
-            leased.addFirst(work);
+            work = planner.visitedNodeCount() < lastVisitCount ? order.next(planner, view(), true) : null;
         }
         return planned;
-    }
-
-    private boolean mayPass(Work work, List<Work> aside) {
-        return aside.stream().allMatch(earlier -> earlier.run.mayBePassedBy(work.run.evaluation(), view()));
     }
 
     private Step plan(Work work) {
@@ -210,43 +206,43 @@ final class PlayedLeader {
     private void respond(Work work, Step.Conclude end) {
         Conclusion conclusion = new Conclusion(
                 work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
-        responses.add(() -> {
-            Claims failedUnder = work.hasPlaced ? null : work.claims;
-            if (broker.response(conclusion, work.lease.token(), end.shortfall(), failedUnder, nowMs)) {
-                conclusions.add(conclusion);
-            }
-        });
+        leaseCount--;
+        if (broker.response(
+                conclusion, work.lease.token(), end.shortfall(), work.hasPlaced ? null : work.claims, nowMs)) {
+            conclusions.add(conclusion);
+        }
     }
 
-    /** The broker hears of the leases that had no plan before it sees the plans, and of the others a cycle later. */
-    private void submit(List<Work> planned) {
-        responses.forEach(Runnable::run);
-        responses.clear();
+    private void submit(List<Planned> planned) {
         if (planned.isEmpty()) {
-            commit();
             return;
         }
         List<Numbered> plans = new ArrayList<>();
-        planned.forEach(work -> plans.add(new Numbered(++lastSequence, Objects.requireNonNull(work.plan))));
-        CommandOutcome.PlansJudged judged =
+        planned.forEach(next -> plans.add(new Numbered(++lastSequence, next.plan)));
+        CommandOutcome.PlansJudged entry =
                 (CommandOutcome.PlansJudged) state.apply(new Command.CommitPlans(state.term(), plans), nowMs);
-        commit();
         for (int i = 0; i < planned.size(); i++) {
-            onOutcome(planned.get(i), plans.get(i).plan(), judged.plans().get(i));
+            CommandOutcome.PlanOutcome verdict = entry.plans().get(i);
+            if (verdict.placedCount() > 0) {
+                firstEventMs = Math.min(firstEventMs, nowMs);
+                listener.onStart(planned.get(i).plan.job(), nowMs);
+            }
+            PlanOutcome outcome = verdict.isFull()
+                    ? PlanOutcome.FULL
+                    : verdict.isPartial() ? PlanOutcome.PARTIAL : PlanOutcome.REFUSED;
+            judged.add(new Judged(planned.get(i), outcome, entry.index(), cycleCount + RESPONSE_CYCLES));
         }
     }
 
-    private void onOutcome(Work work, Plan plan, CommandOutcome.PlanOutcome outcome) {
+    private void onOutcome(Judged response) {
+        Work work = response.planned.work;
+        Plan plan = response.planned.plan;
         work.hasPlaced |= !plan.places().isEmpty();
-        if (outcome.placedCount() > 0) {
-            firstEventMs = Math.min(firstEventMs, nowMs);
-            listener.onStart(plan.job(), nowMs);
-        }
-        PlanOutcome kind =
-                outcome.isFull() ? PlanOutcome.FULL : outcome.isPartial() ? PlanOutcome.PARTIAL : PlanOutcome.REFUSED;
-        if (!(work.run.answered(kind, view().index()) instanceof Step.Conclude end)) {
-            leased.addLast(work);
-        } else if (kind != PlanOutcome.FULL || plan.concludesAt() == 0) {
+        if (!(work.run.answered(response.outcome, response.index) instanceof Step.Conclude end)) {
+            order.goOn(work);
+        } else if (response.outcome == PlanOutcome.FULL && plan.concludesAt() != 0) {
+            leaseCount--; // The entry of the plan has concluded the evaluation.
+        } else {
             respond(work, end);
         }
     }

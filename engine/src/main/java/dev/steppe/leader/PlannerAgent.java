@@ -4,13 +4,11 @@ import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.claim.Claims;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
-import dev.steppe.leader.broker.Lease;
+import dev.steppe.leader.broker.PlanningOrder;
 import dev.steppe.metrics.Stage;
 import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.Planner;
@@ -27,42 +25,27 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One planner on an agent of its own. In a duty cycle it plans its leases one after the other on one
+ * One planner on an agent of its own. In a duty cycle it plans its leases in their {@link PlanningOrder} on one
  * {@link AppendedView}, each on top of the plans before, until none is left or its budget is spent. It then submits the
  * plans together, so that they share an entry, and concludes each evaluation when its plan is committed. It never
  * blocks.
  *
- * <p>A lease that has to wait for the plans in flight steps aside. Later leases pass it in the same duty cycle, as far
- * as they {@link EvaluationRun#mayBePassedBy take nothing from it}. None passes on a newer view, which may have freed
- * capacity; so the plans in flight come to an end, and the lease is planned first then.
- *
  * <p>If an embedder's code throws twice, the evaluation concludes with the exception as its placement failure.
  */
 final class PlannerAgent implements WakeableAgent {
-    /** Leases that a planner holds at a time; one commit takes as long as many small plans. */
-    static final int LEASES_MAX = 256;
-
-    /** Planning pauses at this many allocations in flight, as each of them is added to every view before planning. */
-    private static final int ROWS_IN_FLIGHT_MAX = 1_024;
+    static final int LEASES_MAX = PlanningOrder.LEASES_MAX;
 
     /** A duty cycle starts no further plan after this time, as other agents may share the thread. */
     private static final long BUDGET_NS = 5_000_000;
 
-    /** The same in visits of nodes, for a clock that stands still, as in a simulation or a replay. */
-    private static final long BUDGET_VISITS = 20_000;
-
     /** Plans with this many rows are worth an entry: apply can work on them while the duty cycle goes on. */
     private static final int UNSENT_ROWS_MAX = 256;
-
-    /** Each lease that steps aside has cost an attempt in vain. */
-    private static final int ASIDE_MAX = 16;
 
     private final int number;
     private final Verifier verifier;
@@ -74,14 +57,7 @@ final class PlannerAgent implements WakeableAgent {
     private final WakeupSignal signal = new WakeupSignal();
     private final Mailbox<PlannerMessage> inbox = new Mailbox<>(4 * LEASES_MAX, signal);
     private final Consumer<PlannerMessage> delivery = this::deliver;
-    /** Leases of pending evaluations that are not started yet: by priority, then in the order of their delivery. */
-    private final PriorityQueue<Work> waiting = new PriorityQueue<>(PlannerAgent::compare);
-    /** The same for woken jobs, which {@linkplain Lease#goesBefore go before} later submissions. */
-    private final PriorityQueue<Work> woken = new PriorityQueue<>(PlannerAgent::compare);
-    /** Started leases that are to be planned, in this order. */
-    private final ArrayDeque<Work> started = new ArrayDeque<>();
-    /** Leases that wait for the plans in flight. */
-    private final ArrayDeque<Work> aside = new ArrayDeque<>();
+    private final PlanningOrder<Work> order = new PlanningOrder<>(this::start);
     /** Leases whose plan the applier has not got yet. */
     private final ArrayDeque<Work> unsent = new ArrayDeque<>();
     /** Leases that wait for the response to their plan. */
@@ -117,16 +93,9 @@ final class PlannerAgent implements WakeableAgent {
     record ClaimedView(AppendedView view, Claims claims) {}
 
     /** One lease in this planner; without a step, the outcome of its plan is unknown. */
-    private static final class Work {
+    private static final class Work extends PlanningOrder.Work {
         private final LeaseClaim leaseClaim;
-        private final Lease lease;
-        private final EvaluationRun run;
         private final StageTimer timer;
-
-        // Of the lease, which the order of waiting leases need not read then.
-        private final int priority;
-        private final long token;
-
         private @Nullable Step step;
         private boolean isContinued;
         private boolean hasFailed;
@@ -138,12 +107,9 @@ final class PlannerAgent implements WakeableAgent {
         private boolean isConcluded;
 
         private Work(LeaseClaim leaseClaim, Planner planner, StageTimer timer) {
+            super(leaseClaim.lease(), planner);
             this.leaseClaim = leaseClaim;
             this.timer = timer;
-            this.lease = leaseClaim.lease();
-            this.priority = lease.evaluation().priority();
-            this.token = lease.token();
-            this.run = EvaluationRun.pipelined(planner, lease.evaluation(), lease.waitIndex());
             this.step = new Step.Await(lease.waitIndex());
         }
     }
@@ -179,11 +145,7 @@ final class PlannerAgent implements WakeableAgent {
 
     @Override
     public boolean isDormant() {
-        return !hasLeasesToPlan() && unsent.isEmpty() && ended.isEmpty() && slice == null;
-    }
-
-    private boolean hasLeasesToPlan() {
-        return !nextToStart().isEmpty() || !started.isEmpty() || !aside.isEmpty();
+        return order.isEmpty() && unsent.isEmpty() && ended.isEmpty() && slice == null;
     }
 
     @Override
@@ -226,12 +188,6 @@ final class PlannerAgent implements WakeableAgent {
         return toApplier.offer(new ApplierMessage.PlanSubmitted(plan, planTerm, this, timer));
     }
 
-    private static int compare(Work left, Work right) {
-        return left.priority != right.priority
-                ? Integer.compare(right.priority, left.priority)
-                : Long.compare(left.token, right.token);
-    }
-
     void onLease(PlannerMessage.LeaseGranted granted) {
         if (granted.term() != term) {
             forgetAll();
@@ -239,18 +195,7 @@ final class PlannerAgent implements WakeableAgent {
             renewFor(appended.get());
         }
         StageTimer timer = spareTimers.isEmpty() ? new StageTimer(clock) : spareTimers.pop();
-        Work work = new Work(granted.leaseClaim(), planner, timer);
-        (work.lease.evaluation().status() == Evaluation.Status.BLOCKED ? woken : waiting).add(work);
-    }
-
-    /** The queue whose first lease is started next; empty if none waits. */
-    private PriorityQueue<Work> nextToStart() {
-        boolean isWokenFirst = !woken.isEmpty()
-                && (waiting.isEmpty()
-                        || Lease.goesBefore(
-                                woken.element().lease.evaluation(),
-                                waiting.element().lease.evaluation()));
-        return isWokenFirst ? woken : waiting;
+        order.add(new Work(granted.leaseClaim(), planner, timer));
     }
 
     /** The caches of a planner compare indexes of rows, which mean something else after a restore or a rollback. */
@@ -271,9 +216,8 @@ final class PlannerAgent implements WakeableAgent {
     }
 
     private void forgetAll() {
-        waiting.clear();
-        woken.clear();
-        for (ArrayDeque<Work> leases : List.of(started, aside, unsent, submitted, ended)) {
+        order.clear();
+        for (ArrayDeque<Work> leases : List.of(unsent, submitted, ended)) {
             leases.forEach(work -> work.run.abandoned());
             leases.clear();
         }
@@ -297,19 +241,19 @@ final class PlannerAgent implements WakeableAgent {
         }
         int workCount = inbox.drain(delivery, 2 * LEASES_MAX);
         if (slice != null) {
-            workCount += sweep(slice, !hasLeasesToPlan());
+            workCount += sweep(slice, order.isEmpty());
         }
         workCount += finish();
         AppendedView current = appended.get();
         renewFor(current); // Also when idle: the caches of a former leader would retain a second state.
         isOutOfTime = false;
-        if (hasLeasesToPlan()) {
+        if (!order.isEmpty()) {
             ClaimedView ofQueue = queueView.get().orElse(null);
             workCount += ofQueue == null ? drain(current, Claims.NONE) : drain(ofQueue.view(), ofQueue.claims());
         }
         workCount += send() + finish();
         // A lease that steps aside waits only for this planner's plans, so another planner could go on.
-        isHeldUp.setOpaque(!isOutOfTime && aside.isEmpty() && !submitted.isEmpty());
+        isHeldUp.setOpaque(!isOutOfTime && order.asideCount() == 0 && !submitted.isEmpty());
         return workCount;
     }
 
@@ -334,20 +278,21 @@ final class PlannerAgent implements WakeableAgent {
             return 0; // The queue has not caught up yet.
         }
         plannedIndex = view.index();
-        if (!aside.isEmpty() && planner.hasPlansInFlight(view)) {
+        if (!order.begin(planner, view)) {
             return 0;
-        }
-        while (!aside.isEmpty()) {
-            aside.getLast().run.stopWaiting();
-            started.addFirst(aside.removeLast());
         }
         planner.assign(shard.get());
         long startNs = clock.nanoTime();
         long startVisitCount = planner.visitedNodeCount();
         int sentCount = 0;
         int unsentRowCount = 0;
-        for (int count = 0; count < LEASES_MAX && isReadyToPlan(view); count++) {
-            Work work = started.removeFirst();
+        for (int count = 0; count < LEASES_MAX; count++) {
+            // No lease starts while planning is paused: waiting leases may then expire.
+            Work work = order.next(
+                    planner, view, !appended.get().uncommitted().config().pausesPlanning());
+            if (work == null) {
+                break;
+            }
             isHeldUp.setOpaque(false);
             work.claims = claims;
             work.step = plan(work, view);
@@ -355,8 +300,10 @@ final class PlannerAgent implements WakeableAgent {
                 unsent.addLast(work);
                 unsentRowCount +=
                         submit.plan().places().size() + submit.plan().stops().size();
+            } else if (work.step instanceof Step.Await) {
+                order.stepAside(work);
             } else {
-                (work.step instanceof Step.Await ? aside : ended).addLast(work);
+                ended.addLast(work);
             }
             if (unsentRowCount >= UNSENT_ROWS_MAX) {
                 sentCount += send();
@@ -364,57 +311,25 @@ final class PlannerAgent implements WakeableAgent {
             }
             long elapsedNs = clock.nanoTime() - startNs;
             if (elapsedNs >= BUDGET_NS
-                    || (elapsedNs == 0 && planner.visitedNodeCount() - startVisitCount >= BUDGET_VISITS)) {
+                    || (elapsedNs == 0
+                            && planner.visitedNodeCount() - startVisitCount >= PlanningOrder.CYCLE_VISITS_MAX)) {
                 isOutOfTime = true;
                 break;
             }
         }
-        return sentCount + aside.size();
+        return sentCount + order.asideCount();
     }
 
-    /** Whether the first started lease can be planned on {@code view}. Starts one if there is none. */
-    private boolean isReadyToPlan(StateView view) {
-        if (started.isEmpty()) {
-            startNext(view);
+    /** Returns false if another planner has claimed the lease. */
+    private boolean start(Work work) {
+        if (!work.leaseClaim.claim()) {
+            spareTimers.push(work.timer);
+            return false;
         }
-        Work first = started.peekFirst();
-        return first != null
-                && mayPass(first, view)
-                && first.run.isNewEnough(view)
-                && planner.rowsInFlight(view) < ROWS_IN_FLIGHT_MAX;
-    }
-
-    private boolean mayPass(Work work, StateView view) {
-        if (aside.isEmpty()) {
-            return true;
-        }
-        for (Work earlier : aside) {
-            if (!earlier.run.mayBePassedBy(work.run.evaluation(), view)) {
-                return false;
-            }
-        }
-        return aside.size() < ASIDE_MAX;
-    }
-
-    /** Starts no lease while planning is paused: waiting leases may then expire. */
-    private void startNext(StateView view) {
-        if (appended.get().uncommitted().config().pausesPlanning()) {
-            return;
-        }
-        while (started.isEmpty()
-                && !nextToStart().isEmpty()
-                && mayPass(nextToStart().element(), view)) {
-            Work next = nextToStart().remove();
-            if (next.leaseClaim.claim()) {
-                next.timer.start(next.lease.readyNs());
-                next.timer.end(Stage.QUEUE);
-                watch.reached(
-                        ServerWatch.Station.LEASED, next.lease.evaluation().job());
-                started.add(next);
-            } else {
-                spareTimers.push(next.timer); // Another planner has claimed it.
-            }
-        }
+        work.timer.start(work.lease.readyNs());
+        work.timer.end(Stage.QUEUE);
+        watch.reached(ServerWatch.Station.LEASED, work.lease.evaluation().job());
+        return true;
     }
 
     /**
@@ -486,7 +401,11 @@ final class PlannerAgent implements WakeableAgent {
             }
         }
         submitted.remove(work);
-        (work.step instanceof Step.Await ? started : ended).addLast(work);
+        if (work.step instanceof Step.Await) {
+            order.goOn(work);
+        } else {
+            ended.addLast(work);
+        }
     }
 
     @SuppressWarnings("ReferenceEquality") // Two leases of one evaluation may have equal plans.

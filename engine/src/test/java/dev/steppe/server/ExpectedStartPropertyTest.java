@@ -1,0 +1,216 @@
+package dev.steppe.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.api.AllocationReport;
+import dev.steppe.api.Engine;
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.Topology;
+import dev.steppe.model.job.need.DeviceAsk;
+import dev.steppe.model.job.need.TaskNeeds;
+import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.QueueStatus.WaitingJob;
+import dev.steppe.model.quota.QuotaLimit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * On random mixes, every waiting job gets an expected start, and starts within a minute of it. Jobs arrive over some
+ * hours, so the leader has reservations and past use when the forecast is made. After that nothing arrives, and every
+ * allocation runs to its time limit. The parameter is the seed.
+ */
+final class ExpectedStartPropertyTest {
+    private static final int JOB_COUNT = 60;
+    private static final int NODES_PER_RACK = 4;
+    /**
+     * The real leader has a duty cycle at every tick and every end, also while nothing happens. Arrivals, time limits
+     * and waits are whole ticks, so it meets its deadlines on time, and many allocations end together.
+     */
+    private static final Duration TICK = Duration.ofMinutes(10);
+
+    @AutoClose
+    private final ManualEngine manual = new ManualEngine().withPast();
+
+    private final Engine engine = manual.engine;
+    private final Instant begin = manual.now();
+    private final Map<JobKey, Duration> limits = new HashMap<>();
+    private final Set<AllocationId> changed = new LinkedHashSet<>();
+    private final Set<AllocationId> started = new HashSet<>();
+    private final TreeMap<Instant, List<Allocation>> ends = new TreeMap<>();
+    private final TreeSet<Instant> cycles = new TreeSet<>();
+    private final Map<JobKey, Instant> nextStarts = new HashMap<>();
+
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, 8);
+    }
+
+    static IntStream furtherSeeds() {
+        return IntStream.rangeClosed(9, 100);
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @MethodSource("furtherSeeds")
+    void foretellsEveryStartOfFurtherMixes(int seed) {
+        foretellsEveryStartWithinAMinute(seed);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void foretellsEveryStartWithinAMinute(int seed) {
+        Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+        engine.watch(change -> change.allocations().forEach(row -> changed.add(row.id())), Runnable::run);
+        String settings = configure(random);
+        for (int i = 0; i < JOB_COUNT; i++) {
+            manual.submit(randomJob("j" + i, random));
+            runUntil(manual.now().plus(TICK.multipliedBy(random.nextInt(4) / 3)));
+        }
+
+        List<WaitingJob> waiting = engine.queue().jobs();
+        nextStarts.clear();
+        // A job may also start between two ticks, when a reservation without a known start lets longer work backfill.
+        waiting.forEach(job -> job.expectedStart().time().ifPresent(cycles::add));
+        while (!ends.isEmpty() && !waiting.stream().allMatch(job -> nextStarts.containsKey(job.job()))) {
+            runUntil(ends.firstKey());
+        }
+
+        assertTrue(waiting.size() >= JOB_COUNT / 6, () -> "only " + waiting.size() + " jobs have waited");
+        List<String> wrong = new ArrayList<>();
+        for (WaitingJob job : waiting) {
+            Instant real = nextStarts.get(job.job());
+            Instant expected = job.expectedStart().time().orElse(Instant.EPOCH);
+            if (real == null || Duration.between(expected, real).abs().compareTo(Duration.ofMinutes(1)) > 0) {
+                wrong.add(job.job() + " expected " + job.expectedStart() + ", started " + real);
+            }
+        }
+        assertEquals(List.of(), wrong, settings);
+    }
+
+    /** Returns the settings for the message of a failure. */
+    private String configure(Random random) {
+        manual.pass(Duration.ofDays(2).toMillis()); // No forecast foresees that the retired node is collected.
+        for (int i = 0; i < 2 * NODES_PER_RACK; i++) {
+            manual.register(gpuNode(i));
+        }
+        manual.must(engine.putLimit("seats", 4));
+        manual.must(engine.putQuota("half", QuotaLimit.of(32_000, QuotaLimit.UNLIMITED)));
+        manual.must(engine.assignQuota("t0", "half"));
+        boolean hasShares = random.nextInt(3) > 0;
+        for (int tenant = 0; hasShares && tenant < 3; tenant++) {
+            manual.must(engine.setWeight("t" + tenant, 1 + random.nextInt(3)));
+        }
+        ReservationConfig reservation = List.of(
+                        ReservationConfig.OFF,
+                        ReservationConfig.after(Duration.ZERO),
+                        ReservationConfig.after(Duration.ofHours(2)),
+                        ReservationConfig.after(Duration.ofHours(12)))
+                .get(random.nextInt(4));
+        manual.must(engine.setReservation(reservation));
+        QueuePolicy policy = QueuePolicy.builder()
+                .smallFirst(Duration.ofHours(random.nextInt(4) == 0 ? 6 : 0))
+                .shareHalfLife(Duration.ofHours(random.nextInt(3) * 12L))
+                .build();
+        manual.must(engine.setQueuePolicy(policy));
+        boolean preempts = random.nextInt(5) == 0;
+        if (preempts) {
+            manual.allowPreemption();
+        }
+        return reservation + ", " + policy + ", shares " + hasShares + ", preemption " + preempts;
+    }
+
+    private static Node gpuNode(int number) {
+        List<DeviceGroup.Instance> gpus = IntStream.range(0, 8)
+                .mapToObj(gpu -> new DeviceGroup.Instance("gpu" + gpu, true))
+                .toList();
+        List<DeviceGroup> devices = List.of(new DeviceGroup("acme", "gpu", "g1", gpus, new TreeMap<>()));
+        return ManualEngine.node("n" + number).withMeta("rack", "r" + number / NODES_PER_RACK).toBuilder()
+                .equipment(Equipment.PLAIN.toBuilder().devices(devices).build())
+                .build();
+    }
+
+    /** An array or a gang, of whole nodes or of eighths, that fits into a rack, the quota and the limit. */
+    private Job randomJob(String id, Random random) {
+        int eighths = 1 << random.nextInt(4);
+        Task task = Task.of("run", "exec", 1_000 * eighths, 100 + random.nextInt(900 * eighths));
+        if (random.nextBoolean()) {
+            DeviceAsk gpus = new DeviceAsk("gpu", eighths, 0, List.of(), List.of());
+            task = task.withNeeds(new TaskNeeds(0, 0, 0, List.of(gpus)));
+        }
+        task = random.nextInt(5) == 0 ? task.withLimit("seats", 1) : task;
+        Job job = ManualEngine.batch(id, random.nextBoolean() ? 1 : 2 + random.nextInt(3), task);
+        Duration limit = TICK.multipliedBy(3 + random.nextInt(36));
+        job = job.withGroups(List.of(job.groups().get(0).withMaxRunDuration(limit)))
+                .withKey(new JobKey("t" + random.nextInt(3), id))
+                .withPriority(random.nextInt(8) == 0 ? 70 : 50);
+        limits.put(job.key(), limit);
+        return switch (random.nextInt(4)) {
+            case 0 -> job.withAllAtOnce(true);
+            case 1 -> job.withAllAtOnce(true).withTopology(Topology.require("${meta.rack}"));
+            default -> job;
+        };
+    }
+
+    private void runUntil(Instant until) {
+        actAsClients();
+        while (manual.now().isBefore(until)) {
+            cycles.add(begin.plus(
+                    TICK.multipliedBy(Duration.between(begin, manual.now()).dividedBy(TICK) + 1)));
+            Instant next = cycles.higher(manual.now());
+            manual.pass(Duration.between(manual.now(), next).toMillis());
+            actAsClients();
+            for (Allocation row : ends.getOrDefault(next, List.of())) {
+                engine.report(row.nodeId(), List.of(AllocationReport.complete(row.id())));
+            }
+            ends.remove(next);
+            actAsClients();
+        }
+    }
+
+    /** Starts the new allocations, and ends the evicted ones. */
+    private void actAsClients() {
+        for (engine.runUntilIdle(); !changed.isEmpty(); engine.runUntilIdle()) {
+            List<AllocationId> ids = List.copyOf(changed);
+            changed.clear();
+            for (AllocationId id : ids) {
+                engine.view().allocation(id).ifPresent(this::follow);
+            }
+        }
+    }
+
+    private void follow(Allocation row) {
+        if (!row.isTerminal() && started.add(row.id())) {
+            nextStarts.putIfAbsent(row.slot().job(), manual.now());
+            Instant end = manual.now().plus(limits.get(row.slot().job()));
+            ends.computeIfAbsent(end, _ -> new ArrayList<>()).add(row);
+            cycles.add(end);
+        }
+        if (row.isShuttingDown()) {
+            ends.values().forEach(due -> due.removeIf(other -> other.id().equals(row.id())));
+            engine.report(row.nodeId(), List.of(AllocationReport.complete(row.id())));
+        }
+    }
+}
