@@ -59,8 +59,13 @@ final class ClaimTable {
 
         /** A grant does not hold against a job ahead, unless the shares have decided between the two. */
         boolean holdsAgainst(Waiter waiter, boolean hasShares) {
+            return holdsFrom(waiter.position, hasShares);
+        }
+
+        /** Whether it holds against every job from {@code position} on. */
+        boolean holdsFrom(QueuePosition position, boolean hasShares) {
             QueuePosition own = demand.waiter.position;
-            return hasShares ? waiter.position.priority() <= own.priority() : !waiter.position.isBefore(own);
+            return hasShares ? position.priority() <= own.priority() : !position.isBefore(own);
         }
 
         /** The whole node if it is not known what the job needs. */

@@ -102,6 +102,7 @@ final class DemandReader {
                 0,
                 Set.of(),
                 false,
+                "",
                 ReclaimRule.NONE,
                 accounts.of(namespace, NamedAmounts.NONE));
         Size size = new Size(NodeAmounts.NONE, NamedAmounts.NONE, Size.UNLIMITED);
@@ -115,7 +116,11 @@ final class DemandReader {
 
     /** The domains of the waiter's topology. */
     Domains domainsOf(Waiter waiter, StateView view) {
-        return memo.domains(waiter.topology.attribute(), view);
+        return domainsOf(waiter.topology.attribute(), view);
+    }
+
+    Domains domainsOf(String attribute, StateView view) {
+        return memo.domains(attribute, view);
     }
 
     /** The domain in which the live members of a gang with a topology run; {@link Domains#NONE} if there is none. */
@@ -257,9 +262,10 @@ final class DemandReader {
                 isGang && !shortfall.replaces() ? unplaced.count() : 1);
         int coreCount = usage.resources().coreCount();
         List<Account> drawnOn = accounts.of(waiter.job.namespace(), parts.limits());
+        String domainAttribute = isGang && waiter.topology.isRequired() ? waiter.topology.attribute() : "";
         Set<String> amountNames = Set.copyOf(needs.amounts().named().toMap().keySet()); // only compared
-        WaiterIndex.LaneKey lane =
-                new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, amountNames, isGang, reclaim, drawnOn);
+        WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(
+                partition, keyOf(job, group), coreCount, amountNames, isGang, domainAttribute, reclaim, drawnOn);
         WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, distinction(needs, isGang, shortfall, view));
         return new Demand(waiter, number, needs, lane, shape, unplaced.count());
     }

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.GroupFeasibility;
 import java.util.BitSet;
@@ -15,6 +16,9 @@ final class DomainFilter {
     private final QueueParts parts;
     private final FleetRoom fleet;
     private final Map<Waiter, Refusals> refusals = new HashMap<>(); // look-up only
+    private final Map<Question, Long> slotCounts = new HashMap<>(); // look-up only
+
+    private record Question(String attribute, int domain, int priority, NodeAmounts need) {}
 
     /** The domain of a gang's live members or {@link Domains#NONE}, and the domains that are too small. */
     private record Refusals(Domains domains, int home, BitSet tooSmall) {}
@@ -29,6 +33,40 @@ final class DomainFilter {
         if (!refusals.isEmpty()) {
             refusals.clear();
         }
+        if (!slotCounts.isEmpty()) {
+            slotCounts.clear();
+        }
+    }
+
+    /**
+     * False if the node's domain is too small for every gang in the lane of {@code sample} that has at least this size.
+     * Claims do not count, so only a node that gains room can change the answer, and that node is offered.
+     */
+    boolean mayAdmit(Demand sample, Size least, int ordinal) {
+        WaiterIndex.LaneKey lane = sample.lane;
+        if (lane.domainAttribute().isEmpty() || lane.reclaim().replaced() != null) {
+            return true;
+        }
+        Domains domains = parts.reader().domainsOf(lane.domainAttribute(), parts.view());
+        int domain = domains.ofNode(ordinal);
+        if (domain == Domains.NONE) {
+            return false;
+        }
+        Question question =
+                new Question(lane.domainAttribute(), domain, lane.reclaim().priority(), least.amounts());
+        return slotCounts.computeIfAbsent(question, _ -> slotCount(domains.nodesOf(domain), question)) >= least.count();
+    }
+
+    private long slotCount(int[] nodes, Question question) {
+        long count = 0;
+        for (int ordinal : nodes) {
+            if (parts.calendar().hasRoom(ordinal, question.priority, question.need)) {
+                count += parts.calendar()
+                        .room(ordinal, question.priority)
+                        .fittingCount(question.need, Integer.MAX_VALUE);
+            }
+        }
+        return count;
     }
 
     /** Costs a pass over the node's domain, which is not repeated in this round if that is too small. */

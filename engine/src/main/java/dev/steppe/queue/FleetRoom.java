@@ -78,6 +78,11 @@ final class FleetRoom {
                 : !waiter.grants.isEmpty() || mayHold(waiter, nowMs);
     }
 
+    /** See {@link DomainFilter#mayAdmit}. */
+    boolean mayDomainAdmit(Demand sample, Size least, int ordinal) {
+        return domains.mayAdmit(sample, least, ordinal);
+    }
+
     /** For how many allocations of the demand the node may have room. */
     int slotsOn(int ordinal, Demand demand, long nowMs) {
         int priority = demand.lane.reclaim().priority();

@@ -104,8 +104,20 @@ final class NodeOffering implements Supply {
 
     @Override
     public boolean mayTake(ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
-        return room(reclaim).left().covers(least.amounts())
+        return besideGrants(room(reclaim).left(), position).covers(least.amounts())
                 && spareAtMost(reclaim, namespace, position, least).covers(least.amounts());
+    }
+
+    /** What {@link #countGrantsBefore} would leave of {@code room} at most to a demand from {@code position} on. */
+    private NodeAmounts besideGrants(NodeAmounts room, QueuePosition position) {
+        NodeAmounts left = room;
+        for (int i = 0; i < uncounted.size(); i++) {
+            ClaimTable.Grant grant = uncounted.get(i);
+            if (grant.holdsFrom(position, parts.shares() != null)) {
+                left = left.minus(grant.demand.shape.need().amounts().times(grant.count));
+            }
+        }
+        return left;
     }
 
     /** The most that the reservations leave to a demand from {@code position} on. */
@@ -184,6 +196,9 @@ final class NodeOffering implements Supply {
                     ? Suitability.MAYBE
                     : feasibility.nextClass(nodeClass()) == nodeClass() ? Suitability.NOT_NOW : Suitability.NEVER;
         }
+        if (lastSuitability == Suitability.MAYBE && !fleet.mayDomainAdmit(sample, least, ordinal)) {
+            return Suitability.NOT_NOW;
+        }
         // Dynamic ports seldom run out, and cost most to check.
         if (lastSuitability != Suitability.MAYBE
                 || (!needs.parts().requestsParts()
@@ -212,6 +227,7 @@ final class NodeOffering implements Supply {
         }
         NodeRoom room = room(demand.lane.reclaim());
         return room.covers(needs)
+                && (!waiter.grants.isEmpty() || fleet.mayDomainAdmit(demand, demand.shape.need(), ordinal))
                 && spare(demand).covers(needs.amounts().on(ordinal, view))
                 && parts.accounts().admit(demand, view.nodeAt(ordinal).node(), nowMs)
                 && (!needs.isOnePerNode() || takesSibling(demand, needs))

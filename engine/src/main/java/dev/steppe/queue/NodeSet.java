@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Many nodes as one {@link Supply}, for an account that looks for its first demand that fits anywhere. It reads nodes
  * only until one answers yes, so an empty fleet costs little. In a full fleet it skips each node that has no more room
- * than an unreserved one. Used for one search.
+ * than an unclaimed one. Used for one search.
  */
 final class NodeSet implements Supply {
     private final Members members;
@@ -24,7 +24,7 @@ final class NodeSet implements Supply {
     private final IntArrayList found = new IntArrayList(); // ordinals
     private final Int2ObjectHashMap<NodeOffering> offerings = new Int2ObjectHashMap<>(); // look-up only
     private final List<NodeOffering> largest = new ArrayList<>();
-    private final List<NodeAmounts> unreservedRooms = new ArrayList<>();
+    private final List<NodeAmounts> unclaimedRooms = new ArrayList<>();
     private ReclaimRule rule = ReclaimRule.NONE;
     private NodeAmounts least = NodeAmounts.NONE;
     private int nextOrdinal;
@@ -63,7 +63,7 @@ final class NodeSet implements Supply {
         found.clear();
         offerings.clear();
         largest.clear();
-        unreservedRooms.clear();
+        unclaimedRooms.clear();
         nextOrdinal = 0;
     }
 
@@ -82,17 +82,17 @@ final class NodeSet implements Supply {
         return false;
     }
 
-    /** Else remembers its room, if it is not reserved. */
+    /** Else remembers its room, if it is not claimed. */
     private boolean isOutdone(int ordinal) {
         NodeAmounts room = parts.calendar().room(ordinal, rule.priority());
-        for (NodeAmounts other : unreservedRooms) {
+        for (NodeAmounts other : unclaimedRooms) {
             if (other.covers(room)) {
                 return true;
             }
         }
-        if (parts.claims().reservationsOn(ordinal).isEmpty()) {
-            unreservedRooms.removeIf(room::covers);
-            unreservedRooms.add(room);
+        if (parts.claims().reservationsOn(ordinal).isEmpty() && parts.claims().grantsOn(ordinal).isEmpty()) {
+            unclaimedRooms.removeIf(room::covers);
+            unclaimedRooms.add(room);
         }
         return false;
     }

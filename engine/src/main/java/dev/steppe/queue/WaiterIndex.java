@@ -43,6 +43,7 @@ final class WaiterIndex {
      * @param amountNames the named amounts of a node that the demands need. A full fleet leaves small jobs waiting that
      *     need such an amount, and large jobs that need none; together they would seem to fit everywhere
      * @param isGang gangs of small members would make a lane of large jobs seem to fit everywhere
+     * @param domainAttribute that of the topology which the gangs require; else empty
      */
     record LaneKey(
             String partition,
@@ -50,6 +51,7 @@ final class WaiterIndex {
             int coreCount,
             Set<String> amountNames,
             boolean isGang,
+            String domainAttribute,
             ReclaimRule reclaim,
             List<Account> accounts) {}
 

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -209,6 +210,41 @@ final class TopologyQueueTest {
 
         assertEquals(2, world.live("gang").size());
         assertEquals(0, world.repairCount());
+    }
+
+    @Test
+    void aFreeNodeInAFullRackVisitsNoneOfTheGangsThatWaitForARack() {
+        register("a0", "a1", "a2");
+        occupy("a0", 0);
+        occupy("a1", 0);
+        for (int i = 0; i < 100; i++) {
+            world.submit(limited(gang("gang" + i, 2, ONE_RACK), (1 + i) * MINUTE_MS));
+        }
+        world.settle();
+
+        long visitedCount = world.matcher(new ArrayList<>()).visitedCount();
+
+        assertTrue(visitedCount < 5, visitedCount + " entries");
+        world.finish("a1");
+        assertEquals(2, world.live("gang0").size());
+    }
+
+    @Test
+    void theNodesThatAGangWasGrantedAreNotSearchedForTheJobsBehindIt() {
+        String[] ids = IntStream.range(0, 20).mapToObj(i -> "a" + i).toArray(String[]::new);
+        register(ids);
+        world.run(batch("fill", 20, 1));
+        for (int i = 0; i < 50; i++) {
+            world.submit(limited(gang("gang" + i, 20, ONE_RACK), (1 + i) * MINUTE_MS));
+        }
+        world.settle();
+        world.live("fill").forEach(world::end);
+        List<String> woken = new ArrayList<>();
+
+        long visitedCount = world.matcher(woken).visitedCount();
+
+        assertEquals(List.of("gang0"), woken);
+        assertTrue(visitedCount < 20, visitedCount + " entries");
     }
 
     /** The change of the node evaluates the gang too, so the test asks a queue of its own. */
