@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.rank.fragment.FragmentTerm;
+import dev.steppe.rank.score.DeviceCapacity;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.state.proposal.ProposedState;
@@ -83,12 +84,17 @@ final class AssignableResources {
         return true;
     }
 
-    /** See {@link FreeDeviceCache#hasTooFew}. */
+    /** True only if the live allocations of the node leave fewer devices than the group requests. */
     boolean hasTooFewDevices(int ordinal) {
+        DeviceCapacity free = cachedDevicesOn(ordinal);
+        return free != null && needs.outnumbers(free);
+    }
+
+    /** Null if the group requests no device, or the plan has changed the node. */
+    private @Nullable DeviceCapacity cachedDevicesOn(int ordinal) {
         return needs.requestsDevices()
-                && attempt.nodes()
-                        .freeDevices()
-                        .hasTooFew(needs, attempt.rows().row(ordinal).node(), ordinal, attempt.proposal());
+                ? attempt.nodes().freeDevices().on(attempt.rows().row(ordinal).node(), ordinal, attempt.proposal())
+                : null;
     }
 
     /** Whether the group needs nothing else but ports, and the node {@linkplain GroupRequest#roughlyOn has them}. */
@@ -141,8 +147,12 @@ final class AssignableResources {
                 return result;
             }
         }
-        if (gone.isEmpty() && !needs.requestsPorts() && hasTooFewDevices(ordinal)) { // Ports are the first reason.
+        DeviceCapacity free = gone.isEmpty() && needs.isDevicesOnly() ? cachedDevicesOn(ordinal) : null;
+        if (free != null && needs.outnumbers(free)) {
             return GroupRequest.MISSING_DEVICES;
+        }
+        if (free != null && proposal.view().shuttingDownCursorOn(ordinal).count() == 0) {
+            return needs.on(free);
         }
         Node node = nodeAt(ordinal);
         NodeOffer result = needs.on(

@@ -178,7 +178,11 @@ public final class DeviceCapacity {
 
     /** Whole free devices of all groups. */
     public int wholeCount() {
-        return Arrays.stream(wholeCounts).sum();
+        int sum = 0;
+        for (int count : wholeCounts) {
+            sum += count;
+        }
+        return sum;
     }
 
     /** Whole free devices of the group. */

@@ -235,9 +235,9 @@ public final class GroupRequest {
         return devices.isWholesOnly();
     }
 
-    /** Whether the group needs a port. */
-    public boolean requestsPorts() {
-        return !network.ports().isEmpty();
+    /** Whether it needs more devices than are free, whatever their models. */
+    public boolean outnumbers(DeviceCapacity free) {
+        return wholeDeviceCount() > free.wholeCount() || deviceThousandths() > free.freeThousandths();
     }
 
     /** Whether any task needs a device. */
