@@ -27,6 +27,9 @@ import java.util.TreeSet;
  * nothing changes. Owned by {@link CapacityMatcher}.
  */
 final class ReservationTracker {
+    /** So many jobs become due in one duty cycle, the oldest first. */
+    private static final int DUE_MAX = 1_024;
+
     private final QueueSettings settings;
     private final QueueParts parts;
     private final Rivals rivals;
@@ -43,6 +46,7 @@ final class ReservationTracker {
     private boolean isCopy;
 
     private boolean mustReorder;
+    private boolean hasMoreDue;
 
     ReservationTracker(QueueSettings settings, QueueParts parts, Schedule previous) {
         this.settings = settings;
@@ -105,15 +109,17 @@ final class ReservationTracker {
         if (rivals.add(candidate.namespace())) {
             contenders.unsettleAll();
         }
-        if (hasWait) {
-            notYetDue.add(candidate);
-        }
         Booking booking = earlier.remove(waiter.job);
         if (booking != null && !config.equals(OFF)) {
             resume(candidate, booking);
         }
         if (config.byPriority()) {
             contenders.admit(candidate);
+        }
+        if (dueMs <= parts.view().logTimeMs()) {
+            onDue(candidate); // A new queue must not leave them all to its first pass.
+        } else if (hasWait) {
+            notYetDue.add(candidate);
         }
     }
 
@@ -247,14 +253,10 @@ final class ReservationTracker {
     /** Brings the schedule up to date with the view, as far as the budget allows. */
     void settle(long nowMs) {
         budget.beginCycle(nowMs, parts.view().nodeCount());
-        while (!notYetDue.isEmpty() && notYetDue.first().dueMs <= nowMs) {
-            Candidate candidate = Objects.requireNonNull(notYetDue.pollFirst());
-            candidate.isDue = true;
-            contenders.admit(candidate);
-            if (candidate.isHolder && !candidate.booking.search().wasDue()) {
-                pass.mark(candidate, Urgency.MUST_SEARCH);
-            }
+        for (int count = 0; count < DUE_MAX && isAnyDue(nowMs); count++) {
+            onDue(Objects.requireNonNull(notYetDue.pollFirst()));
         }
+        hasMoreDue = isAnyDue(nowMs);
         if (mustReorder) {
             contenders.unsettleAll();
         }
@@ -273,9 +275,21 @@ final class ReservationTracker {
         } while (budget.allowsMore() && (contenders.hasBacklog() || pass.isDue(nowMs) || contenders.retry()));
     }
 
+    private boolean isAnyDue(long nowMs) {
+        return !notYetDue.isEmpty() && notYetDue.first().dueMs <= nowMs;
+    }
+
+    private void onDue(Candidate candidate) {
+        candidate.isDue = true;
+        contenders.admit(candidate);
+        if (candidate.isHolder && !candidate.booking.search().wasDue()) {
+            pass.mark(candidate, Urgency.MUST_SEARCH);
+        }
+    }
+
     /** Whether the last {@link #settle} has ended only because its duty cycle has. */
     boolean hasBacklog() {
-        return budget.isCycleOver() && (contenders.hasBacklog() || pass.hasBacklog());
+        return hasMoreDue || (budget.isCycleOver() && (contenders.hasBacklog() || pass.hasBacklog()));
     }
 
     /** See {@link JobQueue#nextDeadlineMs}. */
