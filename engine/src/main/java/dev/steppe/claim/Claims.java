@@ -119,6 +119,10 @@ public final class Claims {
         return yieldingGang;
     }
 
+    public QueueOrder order() {
+        return order;
+    }
+
     public RetryHolds retries() {
         return retries;
     }

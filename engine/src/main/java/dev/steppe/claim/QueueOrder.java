@@ -23,14 +23,24 @@ public record QueueOrder(long smallFirstMs, NodeAmounts capacity) {
 
     /** The order in {@code view}. Reads every node if sizes count. */
     public static QueueOrder of(QueuePolicy policy, StateView view) {
-        if (policy.smallFirstMs() == 0) {
-            return BY_AGE;
-        }
-        NodeAmounts capacity = NodeAmounts.limitsIn(view);
+        return policy.smallFirstMs() == 0 ? BY_AGE : of(policy.smallFirstMs(), capacityOfNodes(view), view);
+    }
+
+    /** The same for a caller that follows {@link #capacityOfNodes} itself. */
+    public static QueueOrder of(long smallFirstMs, NodeAmounts ofNodes, StateView view) {
+        return smallFirstMs == 0
+                ? BY_AGE
+                : new QueueOrder(
+                        smallFirstMs, NodeAmounts.limitsIn(view).plus(ofNodes).roundedDown());
+    }
+
+    /** Reads every node. */
+    public static NodeAmounts capacityOfNodes(StateView view) {
+        NodeAmounts capacity = NodeAmounts.NONE;
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             capacity = capacity.plus(NodeAmounts.capacityOf(view.nodeAt(ordinal).node()));
         }
-        return new QueueOrder(policy.smallFirstMs(), capacity.roundedDown());
+        return capacity;
     }
 
     /** The position of a job that has waited for {@code waitedMs}; {@code job} is null if it was purged. */

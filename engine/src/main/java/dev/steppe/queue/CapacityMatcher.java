@@ -72,6 +72,9 @@ final class CapacityMatcher {
     /** Whether a new allocation may make its node feasible for another job. */
     private final boolean seesNeighbours;
 
+    /** Of the whole fleet, if sizes count. */
+    private NodeAmounts nodeCapacity;
+
     private long nowMs;
     private boolean hasPreemptor;
 
@@ -102,7 +105,9 @@ final class CapacityMatcher {
         wake = context.wake();
         seesNeighbours = context.checks().seeNeighbours();
         QueueSettings settings = QueueSettings.of(view);
-        order = QueueOrder.of(settings.policy(), view);
+        long smallFirstMs = settings.policy().smallFirstMs();
+        nodeCapacity = smallFirstMs == 0 ? NodeAmounts.NONE : QueueOrder.capacityOfNodes(view);
+        order = QueueOrder.of(smallFirstMs, nodeCapacity, view);
         Shares shares = settings.weights().isEmpty() ? null : new Shares(settings.weights(), context.pastUse(), view);
         Calendar calendar = new Calendar(view, context.indexes().evictions());
         Accounts accounts = new Accounts(calendar, shares != null);
@@ -139,6 +144,25 @@ final class CapacityMatcher {
 
     QueueOrder order() {
         return order;
+    }
+
+    /** Follows the nodes and limits that have changed, before {@link #onView}. False if all jobs get other sizes. */
+    boolean followCapacity(StateView before, StateView after) {
+        if (order.smallFirstMs() == 0) {
+            return true;
+        }
+        BitSet changed = (BitSet) FreedNodes.renumbered(before, after).clone();
+        after.journal().forEachNode(changed::set);
+        changed.stream()
+                .forEach(ordinal -> nodeCapacity =
+                        nodeCapacity.minus(capacityAt(ordinal, before)).plus(capacityAt(ordinal, after)));
+        return order.equals(QueueOrder.of(order.smallFirstMs(), nodeCapacity, after));
+    }
+
+    private static NodeAmounts capacityAt(int ordinal, StateView view) {
+        return ordinal < view.nodeCount()
+                ? NodeAmounts.capacityOf(view.nodeAt(ordinal).node())
+                : NodeAmounts.NONE;
     }
 
     void onView(StateView before, StateView after) {

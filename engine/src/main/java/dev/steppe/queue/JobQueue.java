@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.claim.Claims;
-import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.claim.RetryHolds;
@@ -169,9 +168,7 @@ public final class JobQueue {
             return haveRulesChanged;
         }
         boolean maySizesChange = haveLimitsChanged || before.nodeHash() != after.nodeHash();
-        if (isIdle(after)
-                || haveRulesChanged
-                || (maySizesChange && !QueueOrder.of(settings.policy(), after).equals(matcher.order()))) {
+        if (isIdle(after) || haveRulesChanged || (maySizesChange && !matcher.followCapacity(before, after))) {
             dropMatcher();
         } else {
             matcher.onView(before, after);
@@ -382,9 +379,7 @@ public final class JobQueue {
      * {@link Schedule#renewalMs}.
      */
     public long nextDeadlineMs() {
-        return matcher == null || isEmpty()
-                ? Long.MAX_VALUE
-                : Math.min(matcher.nextDeadlineMs(), retries.nextEndMs());
+        return matcher == null || isEmpty() ? Long.MAX_VALUE : Math.min(matcher.nextDeadlineMs(), retries.nextEndMs());
     }
 
     /** The work since the index was last built, in steps that cost about as much as a look at a node. */

@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.claim.QueueOrder;
-import dev.steppe.claim.QueueSettings;
 import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
@@ -56,7 +55,9 @@ public final class WaitReport {
         if (!hasAccounts(job, view)) {
             return state;
         }
-        QueueOrder order = QueueOrder.of(QueueSettings.of(view).policy(), view);
+        // The position matters only beside claims.
+        QueueOrder order =
+                leaders == null ? QueueOrder.BY_AGE : leaders.claims().order();
         WaitReport report = new WaitReport(
                 new QueueEntry(job, blocked, false, order, view),
                 new AccountReport(view, leaders == null ? null : leaders.claims(), view.logTimeMs()),

@@ -19,6 +19,7 @@ import dev.steppe.api.TaskType;
 import dev.steppe.api.WorkReport;
 import dev.steppe.api.Worker;
 import dev.steppe.backlog.Backlog;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -736,6 +737,7 @@ final class BacklogTest {
 
     @Test
     void theNamesOfAnArrayAndSingleJobsInheritRoomInOneEntry() {
+        manual.must(manual.engine.setQueuePolicy(QueuePolicy.NONE));
         startWorker(1);
         manual.submit(batch("array", 4, 1), batch("a", 1, 1), batch("b", 1, 1));
 

@@ -43,6 +43,7 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,13 @@ final class ExpectedStartTest {
     private final Engine engine = manual.engine;
     private final Instant begin = manual.now();
     private final List<Job> jobs = new ArrayList<>();
+
+    @BeforeEach
+    void orderByAge() {
+        manual.must(engine.setQueuePolicy(
+                QueuePolicy.DEFAULT.toBuilder().smallFirst(Duration.ZERO).build()));
+        manual.must(engine.setReservation(ReservationConfig.after(Duration.ofHours(2))));
+    }
 
     @Test
     void backfillsOnlyWhatEndsBeforeAGangStarts() {
@@ -419,6 +427,7 @@ final class ExpectedStartTest {
                 new ManualEngine(EngineConfig.builder().inMemory().scorer(second))) {
             scored.register(ManualEngine.node("n0"), ManualEngine.node("n1").withMeta("big", "yes"));
             scored.must(scored.engine.setReservation(ReservationConfig.OFF));
+            scored.must(scored.engine.setQueuePolicy(QueuePolicy.NONE));
             scored.must(scored.engine.putLimit("seats", 1));
             Task seat = WHOLE_NODE.withLimit("seats", 1);
             scored.submit(gang("a", 2, WHOLE_NODE, 10));

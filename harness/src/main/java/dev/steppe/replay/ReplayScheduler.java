@@ -6,6 +6,7 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -42,8 +43,9 @@ final class ReplayScheduler implements ServerWatch, AutoCloseable {
 
     /** Registers the fleet, and begins the time of {@link #speed}. */
     void start(List<Node> nodes, ReservationConfig reservation) throws OperatingFault {
-        write(List.of(
-                new Command.WriteKeyValues(List.of(QueueSettings.OF_REGION.put("", reservation, Command.ANY_INDEX)))));
+        write(List.of(new Command.WriteKeyValues(List.of(
+                QueueSettings.OF_REGION.put("", reservation, Command.ANY_INDEX),
+                QueueSettings.POLICY.put("", QueuePolicy.NONE, Command.ANY_INDEX)))));
         for (int from = 0; from < nodes.size(); from += NODES_AT_ONCE) {
             write(List.of(
                     new Command.RegisterNodes(nodes.subList(from, Math.min(nodes.size(), from + NODES_AT_ONCE)))));

@@ -91,10 +91,10 @@ final class GpuJobReplayTest {
         assertEquals(waitS, result.waits().waitS(3));
     }
 
-    /** The last job only keeps failures coming until the first has happened. */
+    /** The last job keeps failures coming until the first has happened. The gang keeps its other node from that job. */
     @Test
     void aGangStartsAgainWhenItsFailedNodeReturns() throws OperatingFault {
-        NodeFailures.Setup failures = new NodeFailures.Setup(10 * HOUR_S, HOUR_S, 7);
+        NodeFailures.Setup failures = new NodeFailures.Setup(10 * HOUR_S, 300, 7);
         long failureS = new NodeFailures(failures, 2, 0, Long.MAX_VALUE).nextS();
 
         GpuJobReplay.Result result = play(
@@ -106,7 +106,7 @@ final class GpuJobReplayTest {
 
         assertEquals(1, result.interruptedCount());
         assertEquals(16 * failureS, result.lostGpuS());
-        assertEquals(failureS + HOUR_S, result.waits().waitS(0));
+        assertEquals(failureS + 300, result.waits().waitS(0));
     }
 
     @Test

@@ -13,9 +13,14 @@ public final class QueuePolicy {
     /** By present shares, then by age. Regions that were created by a release without a policy have this. */
     public static final QueuePolicy NONE = builder().build();
 
-    /** What a new region begins with: past use counts half after a day. */
-    public static final QueuePolicy DEFAULT =
-            builder().shareHalfLife(Duration.ofDays(1)).build();
+    /**
+     * What a new region begins with: small jobs go first for eight hours, and past use counts half after a day. On logs
+     * of real clusters, a shorter time helps small jobs less, and a longer one makes the longest waits longer.
+     */
+    public static final QueuePolicy DEFAULT = builder()
+            .smallFirst(Duration.ofHours(8))
+            .shareHalfLife(Duration.ofDays(1))
+            .build();
 
     private final long smallFirstMs;
     private final long shareHalfLifeMs;

@@ -25,10 +25,10 @@ public record ReservationConfig(long afterMs, boolean byPriority) {
     public static final ReservationConfig BY_PRIORITY = new ReservationConfig(NEVER, true);
 
     /**
-     * What a new region begins with: by priority, and after two hours. On logs of real clusters, a later time makes the
-     * longest waits longer, and helps small jobs little.
+     * What a new region begins with: by priority, and after eight hours, when a job also stops yielding to
+     * {@linkplain QueuePolicy#DEFAULT smaller ones}.
      */
-    public static final ReservationConfig DEFAULT = after(Duration.ofHours(2));
+    public static final ReservationConfig DEFAULT = after(Duration.ofHours(8));
 
     /** Refuses a time out of range. */
     public ReservationConfig {

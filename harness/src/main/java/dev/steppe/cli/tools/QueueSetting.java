@@ -30,9 +30,9 @@ record QueueSetting(String name, ReservationConfig reservation, QueuePolicy poli
 
     /** What is played unless the user names settings. */
     static final List<QueueSetting> USUAL = List.of(
-            named("no reservations", "reserve-after=never,reserve-by-priority=false"),
+            named("no reservations", "reserve-after=never,reserve-by-priority=false,small-first=off"),
             OF_NEW_REGION,
-            named("reserve at once", "reserve-after=0"),
+            named("reserve at once", "reserve-after=0,small-first=off"),
             named("small first", "reserve-after=24h,small-first=24h"));
 
     /** Converts {@code default}, or a list of {@code NAME=VALUE} that changes the settings of a new region. */
