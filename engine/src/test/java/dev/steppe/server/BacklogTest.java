@@ -21,6 +21,7 @@ import dev.steppe.api.Worker;
 import dev.steppe.backlog.Backlog;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -89,7 +90,9 @@ final class BacklogTest {
         return now(tasks().submitAll(inputs.stream().map(type::request).toList()));
     }
 
-    /** Its tasks end when the test runs them. The input {@code flaky} fails once. */
+    /**
+     * Its tasks end when the test runs them. The input {@code flaky} fails once, and so does a first job of that name.
+     */
     private void startWorker(int cores) {
         Node node = Node.of("n1", "dc1", Resources.cores(cores).memoryGib(64).diskGib(64));
         Worker.builder(node, manual.engine)
@@ -105,7 +108,12 @@ final class BacklogTest {
                     return String.join(" ", task.resultsOf(ECHO));
                 })
                 .executor(started::add)
-                .start(context -> ran.add(context.work().name()));
+                .start(context -> {
+                    ran.add(context.work().name());
+                    if (ran.equals(List.of("flaky.g[0]"))) {
+                        throw new IOException("not yet");
+                    }
+                });
         manual.engine.runUntilIdle();
     }
 
@@ -733,6 +741,33 @@ final class BacklogTest {
 
         assertTrue(endOne() > 1);
         assertEquals(1, endOne());
+    }
+
+    @Test
+    void noJobInheritsTheRoomThatAFailedJobKeepsForItsRetry() {
+        startWorker(1);
+        manual.submit(batch("flaky", 1, 1), batch("next", 1, 1));
+
+        endAll();
+        manual.pass(5_000);
+        endAll();
+
+        assertEquals(List.of("flaky.g[0]", "flaky.g[0]", "next.g[0]"), ran);
+    }
+
+    @Test
+    void tasksGetTheDefaultTimeLimit() {
+        manual.must(manual.engine.setTimeLimits(TimeLimitPolicy.ofMillis(60_000, 0)));
+        now(tasks().submit(ECHO, "alone"));
+        submit(ECHO, words(0, 3));
+        startWorker(1);
+        endAll();
+
+        assertEquals(
+                List.of(60_000L, 60_000L, 60_000L, 60_000L),
+                manual.engine.view().jobs().stream()
+                        .map(job -> job.spec().groups().getFirst().policies().maxRunDurationMs())
+                        .toList());
     }
 
     @Test

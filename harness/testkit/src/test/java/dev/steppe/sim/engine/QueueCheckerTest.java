@@ -11,9 +11,12 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.CommitPlans;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -21,9 +24,13 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.planner.Planner;
@@ -76,6 +83,31 @@ class QueueCheckerTest {
         block(job("large", cpuMhz), FOR_CAPACITY);
         block(job("small", 100), FOR_CAPACITY);
         assertEquals(rule, violatedRule("small"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // The attempts of the failed job; the size and priority of the waiting one; the seconds since the failure.
+        "1, 401, 50, 599, ''",
+        "1, 400, 50, 0, PL13",
+        "1, 401, 51, 0, PL13",
+        "1, 401, 50, 601, PL13",
+        "0, 401, 50, 0, PL13"
+    })
+    void excusesOnlyTheRoomOfARetryAheadForTenMinutes(
+            int attempts, int cpuMhz, int priority, int seconds, String rule) {
+        Reschedule policy = new Reschedule(attempts, 3_600_000, 5_000, Reschedule.Growth.CONSTANT, 0, false);
+        place(Job.batch("work", job("work", 600).groups().getFirst().withReschedule(policy)));
+        AllocationId id =
+                region.view().allocationsOfJob(JobKey.of("work")).getFirst().id();
+        ReportItem failure = new ReportItem(
+                id, Allocation.ClientStatus.FAILED, Allocation.Health.UNHEALTHY, History.Tasks.UNHEARD, Fields.NONE);
+        region.write(new Command.Report(List.of(new NodeReport("a", List.of(failure))), false, Fields.NONE));
+        block(job("small", cpuMhz).withPriority(priority), FOR_CAPACITY);
+
+        QueueChecker.Unused unused =
+                checker.unused(region.view(), JobKey.of("small"), region.nowMs() + 1_000L * seconds);
+        assertEquals(rule, unused == null ? "" : unused.rule());
     }
 
     @ParameterizedTest
