@@ -31,14 +31,20 @@ import org.jspecify.annotations.Nullable;
  * reserved that node only for 12:00. After the ends of 11:00 and 12:00 the gang is placed, and the play is over.
  *
  * <p>The work is bounded by counts. At most {@link #JOBS_MAX} waiting jobs play, and as many evaluations that are not
- * in the queue yet. The play ends after {@link #STEPS_MAX} steps.
+ * in the queue yet. The play ends after at most {@link #STEPS_MAX} steps.
  */
 public final class StartForecast {
     /** As many as the HTTP API lists by default. */
     static final int JOBS_MAX = 1_000;
 
-    /** About half a second. */
+    /** Jobs that can never fit do not play. So many jobs are read to find those that do. */
+    private static final int READ_MAX = 10 * JOBS_MAX;
+
+    /** Enough for the whole queue of 250 jobs with shares on 16 nodes, which takes up to a second. */
     static final long STEPS_MAX = 3_000_000;
+
+    /** A larger fleet gets a third of the steps: each costs more there, and its state changes with every request. */
+    static final int SMALL_FLEET_NODES = 256;
 
     private final Map<JobKey, ExpectedStart> starts; // look-up only
     private final boolean isComplete;
@@ -110,7 +116,7 @@ public final class StartForecast {
 
         void admit(List<JobKey> jobs) {
             NoStartReasons reasons = new NoStartReasons(view, basis.planner().checks());
-            for (int i = 0; i < Math.min(jobs.size(), 10 * JOBS_MAX) && playing.size() < JOBS_MAX; i++) {
+            for (int i = 0; i < Math.min(jobs.size(), READ_MAX) && playing.size() < JOBS_MAX; i++) {
                 JobKey job = jobs.get(i);
                 ExpectedStart reason = reasons.despiteTimeLimits(job);
                 if (reason == null) {
@@ -135,7 +141,8 @@ public final class StartForecast {
             }
             PlayedLeader leader = new PlayedLeader(
                     new PlayedState(view, this::plays), basis.leaders(), basis.planner(), this, basis.nowMs());
-            while (isOpen(wanted) && stepCount < STEPS_MAX) {
+            long stepsMax = view.nodeCount() <= SMALL_FLEET_NODES ? STEPS_MAX : STEPS_MAX / 3;
+            while (isOpen(wanted) && stepCount < stepsMax) {
                 if (!leader.advance()) {
                     NoStartReasons reasons =
                             new NoStartReasons(leader.view(), basis.planner().checks());
@@ -144,7 +151,7 @@ public final class StartForecast {
                 stepCount = leader.stepCount();
             }
             firstEventMs = leader.firstEventMs();
-            if (stepCount >= STEPS_MAX) {
+            if (stepCount >= stepsMax) {
                 unanswered.clear();
             }
         }

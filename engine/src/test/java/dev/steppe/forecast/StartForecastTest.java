@@ -130,16 +130,17 @@ final class StartForecastTest {
     }
 
     @Test
-    void stopsAfterItsStepsWhileAHugeArrayRunsThroughOneNode() {
-        nodes(1);
+    void stopsAfterFewerStepsOnALargeFleetWhileAHugeArrayRunsThroughIt() {
+        nodes(StartForecast.SMALL_FLEET_NODES + 1);
         run(job("array", 40_000, 1));
         waiting.add(JobKey.of("array"));
         enqueue(1);
 
         StartForecast forecast = forecast(region.view(), null);
 
+        assertTrue(forecast.startOf(waiting.get(0)).time().isPresent());
         assertEquals(NoStartReasons.TOO_FAR_BACK, forecast.startOf(waiting.get(1)));
-        assertTrue(forecast.stepCount() < 1.01 * StartForecast.STEPS_MAX, () -> forecast.stepCount() + " steps");
+        assertTrue(forecast.stepCount() < 0.4 * StartForecast.STEPS_MAX, () -> forecast.stepCount() + " steps");
     }
 
     private StartForecast forecast(StateView view, @Nullable JobKey wanted) {

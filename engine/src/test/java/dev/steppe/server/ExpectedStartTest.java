@@ -190,6 +190,22 @@ final class ExpectedStartTest {
     }
 
     @Test
+    void countsThePastUseThatTheLeaderHasNotStoredYet() {
+        nodes(1);
+        manual.must(engine.setWeight("shop", 1));
+        submit(job("brief", 1, WHOLE_NODE, 1), in("shop", job("longer", 1, WHOLE_NODE, 2)));
+        submit(in("lab", job("running", 1, WHOLE_NODE, 10)));
+        manual.pass(60_000);
+        manual.complete("brief");
+        manual.pass(120_000);
+        manual.report(engine.view().allocations(new JobKey("shop", "longer")), AllocationReport::complete);
+
+        submit(in("shop", job("older", 1, WHOLE_NODE, 10)), job("younger", 1, WHOLE_NODE, 10));
+
+        assertEquals(Map.of("younger", 13L, "older", 23L), expectedMinutes());
+    }
+
+    @Test
     void followsWeightsWhenOnlyOneJobFitsAtOnce() {
         nodes(1);
         manual.must(engine.setWeight("shop", 3));
