@@ -191,6 +191,7 @@ final class ExpectedStartTest {
 
     @Test
     void countsThePastUseThatTheLeaderHasNotStoredYet() {
+        manual.must(engine.setReservation(ReservationConfig.OFF));
         nodes(1);
         manual.must(engine.setWeight("shop", 1));
         submit(job("brief", 1, WHOLE_NODE, 1), in("shop", job("longer", 1, WHOLE_NODE, 2)));
