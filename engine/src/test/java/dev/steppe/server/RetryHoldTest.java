@@ -204,6 +204,7 @@ final class RetryHoldTest {
 
     @Test
     void aRetryOfBackfillDoesNotDelayTheJobAhead() {
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE)); // By size, the small job would be ahead.
         region.must(region.engine.setReservation(new ReservationConfig(0, true)));
         kind.provide(region, "a");
         region.submit(Job.batch("first", group(1, 2, DELAY_MS).withMaxRunDuration(Duration.ofHours(2))));
