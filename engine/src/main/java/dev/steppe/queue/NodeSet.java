@@ -90,7 +90,8 @@ final class NodeSet implements Supply {
                 return true;
             }
         }
-        if (parts.claims().reservationsOn(ordinal).isEmpty() && parts.claims().grantsOn(ordinal).isEmpty()) {
+        if (parts.claims().reservationsOn(ordinal).isEmpty()
+                && parts.claims().grantsOn(ordinal).isEmpty()) {
             unclaimedRooms.removeIf(room::covers);
             unclaimedRooms.add(room);
         }

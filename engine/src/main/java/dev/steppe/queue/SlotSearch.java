@@ -219,6 +219,7 @@ final class SlotSearch {
             open.and(onlyNodes);
         }
         boolean isPlain = parts.reader().isPlain(demand.waiter);
+        boolean hasFurtherRules = !parts.reader().isPlainButForDevices(demand.waiter);
         long[] keys = new long[open.cardinality()]; // the lack, then the ordinal
         int keyCount = 0;
         int freeCount = 0;
@@ -237,7 +238,7 @@ final class SlotSearch {
             if (lack == 0 && (parts.calendar().isHeld(ordinal) || isReservedBehind(ordinal, ahead))) {
                 lack = 1; // Moves or later jobs may hold all that looks free, so the search must not end here.
             }
-            if (isPlain || feasibility.reason(ordinal) == null) {
+            if (!hasFurtherRules || feasibility.reason(ordinal) == null) {
                 keys[keyCount++] = lack << Integer.SIZE | ordinal;
                 freeCount += lack == 0 ? 1 : 0;
                 liveCount += view.liveCountOn(ordinal);
