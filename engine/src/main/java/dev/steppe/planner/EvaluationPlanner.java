@@ -140,7 +140,9 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
 
     /** A dry run shows what its own version changes. */
     private boolean yields() {
-        return submitted == null && evaluation.job().equals(allClaims.yieldingGang());
+        return submitted == null
+                && evaluation.job().equals(allClaims.yieldingGang())
+                && evaluation.status() == Evaluation.Status.BLOCKED;
     }
 
     /** See {@link Planner#explain}. */

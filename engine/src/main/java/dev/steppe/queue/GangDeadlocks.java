@@ -8,6 +8,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import dev.steppe.verify.PlanVerifier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The check counts amounts, requirements and accounts. A gang that waits for anything else counts as fitting.
  */
 final class GangDeadlocks {
-    /** Yielding loses work, so a node has this long to return. */
-    static final long WAIT_MS = 3_600_000;
+    static final long WAIT_MS = PlanVerifier.GANG_YIELDS_AFTER_MS;
 
     /** A check may read every live allocation, so it is not repeated for each view. */
     private static final long CHECK_EVERY_MS = 60_000;

@@ -58,6 +58,9 @@ import org.jspecify.annotations.Nullable;
  * needs an apply level.
  */
 public final class PlanVerifier implements Verifier {
+    /** A gang yields to another only after this wait for a member. That loses work, so a node has time to return. */
+    public static final long GANG_YIELDS_AFTER_MS = 3_600_000;
+
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();
     private final ConditionCache conditions = new ConditionCache();
     private final JobTemplateCache<GroupDemands> demands = new JobTemplateCache<>();

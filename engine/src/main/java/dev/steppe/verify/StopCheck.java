@@ -14,6 +14,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.move.StoredMove;
@@ -147,18 +148,25 @@ final class StopCheck {
     }
 
     /** Whether a plan may stop allocations of the job with {@link Plan.StopReason#MEMBER_LOST}. */
-    private static boolean mayStopForLostMember(Job job, VerifyView view) {
-        return MemberLoss.of(job) == MemberLoss.RESTART
-                ? view.follows(ApplyRule.GANGS_RESTART_WHOLE)
-                : job.isGang() && view.follows(ApplyRule.GANGS_YIELD);
+    private static boolean mayStopForLostMember(PlanContext context) {
+        Job job = context.job().spec();
+        VerifyView view = context.view();
+        if (MemberLoss.of(job) == MemberLoss.RESTART) {
+            return view.follows(ApplyRule.GANGS_RESTART_WHOLE);
+        }
+        Evaluation waiting = view.evaluation(context.plan().evalId());
+        return job.isGang()
+                && view.follows(ApplyRule.GANGS_YIELD)
+                && waiting != null
+                && waiting.status() == Evaluation.Status.BLOCKED
+                && waiting.blockage().since().logTimeMs() + PlanVerifier.GANG_YIELDS_AFTER_MS <= context.nowMs();
     }
 
     /** The reason of a stop must match the state of the allocation; "not needed" is always valid. */
     private static @Nullable String ofReason(PlanContext context, Plan.Stop stop, AllocationCursor row) {
         boolean isTrue = switch (stop.reason()) {
             case NOT_NEEDED, LOST -> true;
-            case MEMBER_LOST ->
-                !context.isJobGone() && mayStopForLostMember(context.job().spec(), context.view());
+            case MEMBER_LOST -> !context.isJobGone() && mayStopForLostMember(context);
             case PURGED -> context.isJobGone();
             case MIGRATING ->
                 (row.transition().migrate()

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.ReportItem;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -131,6 +133,8 @@ final class StartForecastTest {
 
     @Test
     void stopsAfterFewerStepsOnALargeFleetWhileAHugeArrayRunsThroughIt() {
+        region.write(
+                new Command.WriteKeyValues(List.of(QueueSettings.POLICY.put("", QueuePolicy.NONE, Command.ANY_INDEX))));
         nodes(StartForecast.SMALL_FLEET_NODES + 1);
         run(job("array", 40_000, 1));
         waiting.add(JobKey.of("array"));

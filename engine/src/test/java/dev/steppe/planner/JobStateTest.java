@@ -121,7 +121,7 @@ final class JobStateTest {
     void aReplacementWithoutANodeWaitsOnlyForCapacity() {
         submit(Job.batch("job", group(1).withReschedule(ONCE_AFTER_A_MINUTE)));
         report(ClientStatus.FAILED, live());
-        submit(Job.of("filler", group(4)));
+        submit(Job.of("filler", group(4)).withPriority(55)); // Only a job ahead may take the room of a retry.
         region.advance(60_000);
         assertWaits(wait(Reason.CAPACITY, 1));
     }

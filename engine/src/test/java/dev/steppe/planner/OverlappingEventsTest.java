@@ -9,10 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.MemberLoss;
@@ -401,7 +403,7 @@ final class OverlappingEventsTest {
         Job job = each(batch("web", 50, 1, 8).withType(JobType.SERVICE), group -> group.withReschedule(atOnce));
         fleet.submit(job);
         fleet.end(fleet.live("web").get(0), ClientStatus.FAILED);
-        fleet.submit(batch("other", 50, 1, 8));
+        fleet.submit(batch("other", 55, 1, 8)); // Only a job ahead may take the room of a retry.
         fleet.advance(5_000);
 
         Evaluation blocked = Objects.requireNonNull(fleet.view().blockedEvaluationOf(job.key()));
@@ -417,6 +419,8 @@ final class OverlappingEventsTest {
     void grantsANodeToAJobAheadAlthoughAJobBehindHasBeenGrantedAPart() {
         fleet.nodes(1, 8, 0);
         fleet.submit(batch("running", 50, 2, 4));
+        fleet.write(
+                new Command.WriteKeyValues(List.of(QueueSettings.POLICY.put("", QueuePolicy.NONE, Command.ANY_INDEX))));
         fleet.submit(batch("large", 50, 1, 8));
         fleet.submit(batch("small", 50, 1, 4));
         fleet.beforePlanning(() -> fleet.live("running").forEach(row -> fleet.end(row, ClientStatus.COMPLETE)));

@@ -514,7 +514,7 @@ public enum ApplyRule {
      */
     LONG_WORK_COUNTS_ALL_ATTEMPTS(5),
     /**
-     * A plan may stop the members of any gang because it has lost one, as a gang in a deadlock does. Before, only a
+     * A plan may stop the members of any gang that has waited for an hour, as a gang in a deadlock does. Before, only a
      * gang that restarts as a whole has that reason, and the members of another are stopped as not needed.
      */
     GANGS_YIELD(5),
