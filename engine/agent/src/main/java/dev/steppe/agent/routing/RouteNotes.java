@@ -218,8 +218,8 @@ public final class RouteNotes {
                     "PUT /v1/node/pool/{pool}",
                     "A `Reservation` overrides the region's. `null` removes the override, and omitting the"
                             + " field changes nothing. `After` or `ByPriority` is turned off if it is omitted, with a"
-                            + " warning. `TimeLimits` override the region's in the same way, and an omitted time is `off`."
-                            + " `NodeIdentityTTL` only causes a warning."),
+                            + " warning. `TimeLimits` override the region's in the same way, and an omitted time is"
+                            + " `off`. `NodeIdentityTTL` only causes a warning."),
             entry(
                     "PUT /v1/operator/scheduler/configuration",
                     "A reservation is written `\"Reservation\": {\"After\": \"10m\", \"ByPriority\": true}`, and"
