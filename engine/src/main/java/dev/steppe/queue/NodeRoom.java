@@ -11,7 +11,6 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** What a node has free once a job has reclaimed what it may, less what was taken since. Used by one thread. */
 final class NodeRoom {
@@ -20,7 +19,7 @@ final class NodeRoom {
     private final ReclaimRule reclaim;
     private final List<Held> taken = new ArrayList<>();
     /** The answers of {@link #hasParts} since anything was taken, as all lanes of one request ask the same. */
-    private final Map<GroupRequest, Boolean> answers = new IdentityHashMap<>(2); // look-up only
+    private final IdentityHashMap<GroupRequest, Boolean> answers = new IdentityHashMap<>(2); // look-up only
 
     private NodeAmounts left;
     private int takenCount;
