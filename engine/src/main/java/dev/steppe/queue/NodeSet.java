@@ -91,7 +91,8 @@ final class NodeSet implements Supply {
             }
         }
         if (parts.claims().reservationsOn(ordinal).isEmpty()
-                && parts.claims().grantsOn(ordinal).isEmpty()) {
+                && parts.claims().grantsOn(ordinal).isEmpty()
+                && parts.claims().retries().on(ordinal, parts.view()).isEmpty()) {
             unclaimedRooms.removeIf(room::covers);
             unclaimedRooms.add(room);
         }

@@ -1,7 +1,5 @@
 package dev.steppe.queue;
 
-import java.util.Arrays;
-
 /**
  * Bounds the leader's work on reservations. It counts units instead of reading a clock, so that the queue stays
  * deterministic. The times below assume 0.2 µs for a unit; cold code on a slow processor takes up to 0.7. A search of
@@ -39,7 +37,9 @@ final class PlanningBudget {
     private static final long ALLOWANCE_PER_END = 100;
     private static final long ALLOWANCE_MAX = 20_000;
 
-    private final long[] allowances = new long[Extra.values().length];
+    private final Allowance gains = new Allowance();
+    private final Allowance wideChoices = new Allowance();
+    private final Allowance retries = new Allowance();
     private int holdersMax = HOLDERS_MAX;
     private long credit = CREDIT_MAX;
     private long cycleLeft;
@@ -60,8 +60,20 @@ final class PlanningBudget {
         RETRY
     }
 
-    PlanningBudget() {
-        Arrays.fill(allowances, ALLOWANCE_MAX);
+    private static final class Allowance {
+        private long units = ALLOWANCE_MAX;
+
+        void earn(long earned) {
+            units = Math.min(ALLOWANCE_MAX, units + earned);
+        }
+    }
+
+    private Allowance allowanceOf(Extra extra) {
+        return switch (extra) {
+            case GAIN -> gains;
+            case WIDE_CHOICE -> wideChoices;
+            case RETRY -> retries;
+        };
     }
 
     void beginCycle(long nowMs, int nodeCount) {
@@ -70,9 +82,9 @@ final class PlanningBudget {
         long busyUnits = Math.min(UNITS_PER_MS, Math.max(NODES_MIN, nodeCount) / NODES_PER_UNIT);
         credit = Math.min(CREDIT_MAX, credit + restMs * UNITS_PER_MS + (passedMs - restMs) * busyUnits);
         long earned = passedMs * ALLOWANCE_PER_MS + (hasEnds ? ALLOWANCE_PER_END : 0);
-        for (int i = 0; i < allowances.length; i++) {
-            allowances[i] = Math.min(ALLOWANCE_MAX, allowances[i] + earned);
-        }
+        gains.earn(earned);
+        wideChoices.earn(earned);
+        retries.earn(earned);
         hasEnds = false;
         lastMs = nowMs;
         changedMs = hasRows ? nowMs : changedMs;
@@ -123,12 +135,12 @@ final class PlanningBudget {
     }
 
     boolean hasAllowance(Extra extra) {
-        return allowances[extra.ordinal()] > 0;
+        return allowanceOf(extra).units > 0;
     }
 
     /** Units that were {@linkplain #spend spent} on such a step. */
     void charge(Extra extra, long units) {
-        allowances[extra.ordinal()] -= hasAllowance(extra) ? units : 0;
+        allowanceOf(extra).units -= hasAllowance(extra) ? units : 0;
     }
 
     /** Whether only the end of the duty cycle has stopped the work. */

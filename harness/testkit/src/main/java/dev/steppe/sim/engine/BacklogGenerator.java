@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.keyvalue.Namespace;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
@@ -56,6 +57,10 @@ final class BacklogGenerator {
         if (random.hits(150)) {
             namespaces.add(TEAM);
             script.act(new PipelineAction.SetWeight(TEAM, (int) random.between(1, 4)));
+        }
+        if (random.hits(300)) {
+            script.act(new PipelineAction.SetSmallFirst(
+                    random.hits(500) ? random.between(500, 10_000) : QueuePolicy.DEFAULT.smallFirstMs()));
         }
         for (long left = random.between(1, 3); left > 0; left--) {
             int licenceCount = random.hits(150) ? 1 : 0;

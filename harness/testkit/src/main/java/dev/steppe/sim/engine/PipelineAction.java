@@ -4,12 +4,14 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.Namespace;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -71,6 +73,19 @@ sealed interface PipelineAction {
                     .propose(new Command.WriteKeyValues(List.of(
                             Namespace.TABLE.put(namespace, Namespace.UNRESTRICTED, Command.ANY_INDEX),
                             QueueSettings.WEIGHTS.put(namespace, weight, Command.ANY_INDEX))));
+        }
+    }
+
+    /** Small jobs go first for so long, as in a new region. */
+    record SetSmallFirst(long timeMs) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            QueuePolicy policy = QueuePolicy.DEFAULT.toBuilder()
+                    .smallFirst(Duration.ofMillis(timeMs))
+                    .build();
+            run.operator()
+                    .propose(new Command.WriteKeyValues(
+                            List.of(QueueSettings.POLICY.put("", policy, Command.ANY_INDEX))));
         }
     }
 

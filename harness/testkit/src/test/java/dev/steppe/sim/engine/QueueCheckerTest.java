@@ -60,6 +60,8 @@ class QueueCheckerTest {
     private final SteppedRegion region = SteppedRegion.builder().planners(0).open();
 
     QueueCheckerTest() throws OperatingFault {
+        region.write(
+                new Command.WriteKeyValues(List.of(QueueSettings.POLICY.put("", QueuePolicy.NONE, Command.ANY_INDEX))));
         node("a");
     }
 
