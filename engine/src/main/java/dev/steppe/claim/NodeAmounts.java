@@ -375,7 +375,12 @@ public record NodeAmounts(
                         .toList();
     }
 
-    /** The largest part of an amount that is not free, in millionths; -1 if the node is not ready or too small. */
+    /** The largest part of its cores and devices that {@code free} lacks, in millionths. */
+    public long lackOfPartsIn(NodeAmounts free) {
+        return Math.max(lack(coreCount, free.coreCount), lack(deviceThousandths, free.deviceThousandths));
+    }
+
+    /** The same for its other amounts on a node; -1 if the node is not ready or too small. */
     public long lackOn(int ordinal, StateView view) {
         NodeColumns.Page page = view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT);
         int row = ordinal & (NodeColumns.PAGE_ROWS - 1);

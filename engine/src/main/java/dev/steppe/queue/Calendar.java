@@ -247,6 +247,13 @@ final class Calendar {
         return entry.free;
     }
 
+    /** The largest part of an amount that is not free, in millionths; -1 if the node is not ready or too small. */
+    long lackOn(int ordinal, NodeAmounts need) {
+        long lack = need.lackOn(ordinal, view);
+        boolean hasParts = need.coreCount() > 0 || need.deviceThousandths() > 0;
+        return lack < 0 || !hasParts ? lack : Math.max(lack, need.lackOfPartsIn(free(ordinal)));
+    }
+
     /** The most that a job of this priority can have of the node by preemption; 0 = without preemption. */
     NodeAmounts room(int ordinal, int priority) {
         if (priority == 0) {

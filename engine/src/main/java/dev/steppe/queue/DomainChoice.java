@@ -93,7 +93,7 @@ final class DomainChoice {
             units += search.units();
         }
         for (Map.Entry<Integer, NodeAmounts> node : taken.entrySet()) { // the order does not matter
-            lack += node.getValue().lackOn(node.getKey(), parts.view());
+            lack += parts.calendar().lackOn(node.getKey(), node.getValue());
         }
         boolean isHeld =
                 Arrays.stream(ordinals).anyMatch(ordinal -> horizon.previous().held(ordinal) != null);

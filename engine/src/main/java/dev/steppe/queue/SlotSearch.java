@@ -56,7 +56,7 @@ final class SlotSearch {
      * Slot {@code number}, from 1, of a node.
      *
      * @param lostIndex see {@link LostNodes#indexOf}
-     * @param lack see {@link NodeAmounts#lackOn}
+     * @param lack see {@link Calendar#lackOn}
      */
     private record Offer(
             int ordinal, int number, long startMs, boolean follows, long lostIndex, boolean isOwn, int lack)
@@ -199,7 +199,7 @@ final class SlotSearch {
         for (Reservation reservation : ahead) {
             all = all.plus(reservation.amounts());
         }
-        long lack = all.lackOn(ordinal, parts.view());
+        long lack = parts.calendar().lackOn(ordinal, all);
         return lack < 0 ? Integer.MAX_VALUE / 2 + ahead.size() : lack;
     }
 
@@ -226,7 +226,7 @@ final class SlotSearch {
         long liveCount = 0;
         int ordinal = open.nextSetBit(0);
         for (; ordinal >= 0 && !(isPlain && freeCount >= count); ordinal = open.nextSetBit(ordinal + 1)) {
-            long lack = needs.amounts().lackOn(ordinal, view);
+            long lack = parts.calendar().lackOn(ordinal, needs.amounts());
             if (lack < 0 || !feasibility.meetsRequirements(ordinal)) {
                 continue;
             }

@@ -5,6 +5,7 @@ import static dev.steppe.queue.QueueWorld.gang;
 import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
 import static dev.steppe.queue.QueueWorld.seated;
+import static dev.steppe.queue.QueueWorld.withGpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
@@ -73,6 +74,19 @@ final class UnknownStartTest {
         world.run(batch("small", nodeCount, 1));
 
         assertEquals(nodeCount - heldCount, world.live("small").size());
+    }
+
+    @Test
+    void aJobForGpusHoldsTheNodeWithTheMostFreeGpus() {
+        Stream.of("a", "b", "c").forEach(id -> world.register(withGpus(node(id, 64), "acme", 4)));
+        world.run(
+                on("a", withGpus(batch("on-a", 3, 1), 1)),
+                on("b", withGpus(batch("on-b", 1, 1), 1)),
+                on("c", withGpus(batch("on-c", 2, 1), 1)));
+
+        world.run(withGpus(batch("large", 1, 1), 4));
+
+        assertEquals(Map.of("b", "large"), world.reservations());
     }
 
     @Test
