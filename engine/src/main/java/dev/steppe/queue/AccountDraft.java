@@ -3,11 +3,8 @@ package dev.steppe.queue;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QuotaClaim;
-import dev.steppe.model.config.SchedulerConfig;
-import dev.steppe.model.job.JobType;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.queue.FuturePlan.Slot;
-import dev.steppe.rank.preempt.PreemptionSearch;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -187,17 +184,13 @@ final class AccountDraft {
         if (promisedMs <= horizon.nowMs()) {
             return need;
         }
-        SchedulerConfig.Preemption preemption =
-                horizon.calendar().view().config().preemption();
-        boolean mayEvict = preemption.isAllowedFor(JobType.BATCH) || preemption.isAllowedFor(JobType.SERVICE);
-        int victimMax = mayEvict ? PreemptionSearch.victimPriorityMax(waiter.position.priority()) : Integer.MIN_VALUE;
         Usage left = need;
         int count = 0;
         for (Ending ending : horizon.calendar().outlook(account.id).endings()) {
             if (ending.endMs() > promisedMs || left.equals(Usage.NONE) || ++count > ENDINGS_MAX) {
                 break;
             }
-            if (ending.priority() > victimMax && !horizon.isOfRival(ending)) {
+            if (!horizon.mayGoToAnother(ending)) {
                 left = left.beyond(ending.partOf(account.id));
             }
         }

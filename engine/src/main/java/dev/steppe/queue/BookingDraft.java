@@ -205,7 +205,7 @@ final class BookingDraft {
                 && node.sinceIndex() != NodeBooking.LOST
                 && !horizon.previous().awaitsAccount()
                 && isUnknown(node.starts().ofFirst())
-                && LostNodes.isLost(node.ordinal(), node.slots().getFirst().amounts(), node.sinceIndex(), horizon);
+                && LostNodes.isLost(node, horizon);
     }
 
     private Starts startsOf(List<Slot> slots, long promisedMs) {
@@ -335,7 +335,7 @@ final class BookingDraft {
 
     private NodeAmounts awaited(NodeOutlook outlook, NodeAmounts need, long startMs, Times times) {
         long knownMs = Math.max(times.promisedMs(), startMs < Ending.SOME_TIME ? startMs : nowMs);
-        return outlook.awaited(need, knownMs, horizon::isOfRival);
+        return outlook.awaited(need, knownMs, horizon::mayGoToAnother);
     }
 
     /** When the holder gives a node back. Its further allocations would take its slots over. */

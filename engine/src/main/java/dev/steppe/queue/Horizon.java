@@ -5,6 +5,7 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Usage;
@@ -168,10 +169,14 @@ record Horizon(
         return endMs < Ending.NEVER && terms.mayFollow();
     }
 
-    /** Whether a rival may take back what the allocation frees. */
-    boolean isOfRival(Ending ending) {
+    /** Whether another job may take what the allocation frees: a rival by its share, or a later job by eviction. */
+    boolean mayGoToAnother(Ending ending) {
         String namespace = ending.job().namespace();
-        return rivals.contains(namespace) && !namespace.equals(waiter().job.namespace());
+        SchedulerConfig.Preemption preemption = parts.view().config().preemption();
+        boolean isEvictable = (preemption.isAllowedFor(JobType.BATCH) || preemption.isAllowedFor(JobType.SERVICE))
+                && ending.priority() <= PreemptionSearch.victimPriorityMax(waiter.position.priority());
+        return isEvictable
+                || (rivals.contains(namespace) && !namespace.equals(waiter().job.namespace()));
     }
 
     private long endMs(Ending ending) {

@@ -1,6 +1,6 @@
 package dev.steppe.queue;
 
-import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,11 +37,16 @@ record LostNodes(Map<String, Long> indexes) {
         return new LostNodes(more);
     }
 
-    /** Whether a claim for {@code need} that was made at {@code claimIndex} is lost. */
-    static boolean isLost(int ordinal, NodeAmounts need, long claimIndex, Horizon horizon) {
-        NodeOutlook older = horizon.outlook(ordinal)
-                .with(ending -> isOfNewcomer(ending, claimIndex, horizon) ? Ending.NEVER : ending.endMs());
-        return older.startMs(need, horizon.nowMs()) == Ending.NEVER;
+    /** Whether the holder has lost the node. Work that its claim has let backfill takes nothing from it. */
+    static boolean isLost(NodeBooking node, Horizon horizon) {
+        NodeBooking before = horizon.previous().on(node.ordinal());
+        Reservation claim = before == null ? null : before.claim();
+        long backfillEndMs = claim == null ? 0 : claim.startMs() + BookingDraft.LATE_PLAN_MS;
+        NodeOutlook older = horizon.outlook(node.ordinal())
+                .with(ending -> ending.endMs() > backfillEndMs && isOfNewcomer(ending, node.sinceIndex(), horizon)
+                        ? Ending.NEVER
+                        : ending.endMs());
+        return older.startMs(node.slots().getFirst().amounts(), horizon.nowMs()) == Ending.NEVER;
     }
 
     private static boolean isOfNewcomer(Ending ending, long claimIndex, Horizon horizon) {

@@ -198,7 +198,7 @@ final class SchedulePass {
     void onNode(int ordinal) {
         for (Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = holderOf(reservation);
-            if (!Gains.suits(ordinal, holder.waiter, parts)) {
+            if (holder.booking.search().isNodeAway() || !Gains.suits(ordinal, holder.waiter, parts)) {
                 mark(holder, Urgency.MUST_SEARCH);
             }
         }

@@ -177,6 +177,35 @@ final class UnknownStartTest {
     }
 
     @Test
+    void shortWorkDoesNotDriveTheHolderFromItsNode() {
+        halfFill(1);
+        world.register(node("full", 2));
+        world.run(batch("whole", 1, 2), batch("large", 1, 2), batch("endless", 1, 0.5));
+        pass(100);
+
+        world.run(limited(batch("short", 1, 0.5), 4 * MINUTE_MS));
+
+        assertEquals(Set.of("on-n0", "whole", "short"), world.running());
+    }
+
+    @Test
+    void eachOutageOfANodeHasItsOwnFiveMinutes() {
+        world.register(3, 1);
+        world.run(on("n0", batch("endless", 1, 1)), gang(batch("wide", 3, 1)), batch("small", 1, 1));
+        pass(60);
+
+        for (int outage = 0; outage < 2; outage++) {
+            world.status(NodeStatus.DOWN, "n2");
+            world.settle();
+            pass(4);
+            world.status(NodeStatus.READY, "n2");
+            world.settle();
+        }
+
+        assertEquals(Set.of("endless"), world.running());
+    }
+
+    @Test
     void workThatTheHolderCanEvictUsesItsNode() {
         QueueActions.preempt(true, true).apply(world);
         halfFill(1);
@@ -188,6 +217,19 @@ final class UnknownStartTest {
 
         world.finish("on-n0");
         assertEquals(Set.of("large"), world.running());
+    }
+
+    @Test
+    void aLaterJobCannotTakeAHeldNodeByEvictingTheWorkThatUsesIt() {
+        QueueActions.preempt(true, true).apply(world);
+        world.register(2, 1);
+        world.run(on("n0", batch("endless", 1, 1)), gang(batch("wide", 2, 1)));
+        pass(10);
+        world.run(batch("low", 1, 1).withPriority(10));
+
+        world.run(batch("later", 1, 1));
+
+        assertEquals(Set.of("endless", "low"), world.running());
     }
 
     @ParameterizedTest

@@ -161,7 +161,7 @@ public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
     }
 
     /** Such as {@code 1h30m}. */
-    private static String duration(long timeMs) {
+    public static String duration(long timeMs) {
         return Duration.ofMillis(timeMs).toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 }

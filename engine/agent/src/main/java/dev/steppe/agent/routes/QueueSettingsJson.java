@@ -59,8 +59,8 @@ final class QueueSettingsJson {
         long defaultMs = timeMsOf(body, TIME_LIMITS, DEFAULT, otherwise.defaultLimitMs());
         long maxMs = timeMsOf(body, TIME_LIMITS, MAX, otherwise.maxLimitMs());
         if (maxMs != 0 && defaultMs > maxMs) {
-            throw Description.refusal(TIME_LIMITS + "." + DEFAULT + " (" + Times.text(defaultMs)
-                    + ") must not be above " + TIME_LIMITS + "." + MAX + " (" + Times.text(maxMs) + ")");
+            throw Description.refusal(TIME_LIMITS + "." + DEFAULT + " (" + ApiQueue.duration(defaultMs)
+                    + ") must not be above " + TIME_LIMITS + "." + MAX + " (" + ApiQueue.duration(maxMs) + ")");
         }
         return TimeLimitPolicy.ofMillis(defaultMs, maxMs);
     }
