@@ -251,8 +251,10 @@ final class EvictionChecker {
             rows.removeIf(row -> gone.contains(row.id()) && (row.held().limits().isEmpty() || !isOutOfReach(row)));
             rows.addAll(placed);
             Tally after = accounts.usedBy(rows, namespace);
+            Tally kept = new RetryClaims(view).keptOf(accounts, job.key(), view.logTimeMs());
             return after.dimensions()
-                    .allMatch(name -> after.get(name) <= Math.max(accounts.bound(namespace, name), before.get(name)));
+                    .allMatch(name -> after.get(name)
+                            <= Math.max(accounts.bound(namespace, name) - kept.get(name), before.get(name)));
         }
 
         private boolean isComingFree(Allocation row) {

@@ -157,6 +157,17 @@ final class RetryClaims {
         return against(job, nowMs).stream().anyMatch(hold -> hold.nodeId.equals(nodeId));
     }
 
+    /** What retries may keep from the job of the quota of its namespace, and of the limits. */
+    Tally keptOf(Accounts accounts, JobKey job, long nowMs) {
+        Tally sum = new Tally();
+        for (Kept hold : against(job, nowMs)) {
+            boolean isSameQuota =
+                    accounts.shareQuota(job.namespace(), hold.job.key().namespace());
+            sum.add(accounts.needOf(List.of(hold.group)), 1, name -> isSameQuota || Tally.isLimit(name));
+        }
+        return sum;
+    }
+
     /** The outlook of a waiting job beside the holds. */
     Outlook restrict(Outlook outlook, JobKey job, long nowMs) {
         List<Kept> holds = against(job, nowMs);
