@@ -38,13 +38,15 @@ class BuildServiceTest {
         assertEquals(1, registry.get("steppe.queue.allocations").gauge().value());
 
         send(post("/runners/r1/first?exit=2"));
-        send(post("/runners/r1/second?exit=0"));
-        assertEquals("\"SUCCEEDED\"", send(get("/builds/second")));
-        assertEquals("[]", send(get("/runners/r1")));
+        assertEquals("[]", send(get("/runners/r1"))); // The slot is kept for the next attempt.
 
         now = now.plusSeconds(10);
         engine.runUntilIdle();
         assertEquals("[\"first\"]", send(get("/runners/r1")));
+
+        send(post("/runners/r1/first?exit=0"));
+        assertEquals("\"SUCCEEDED\"", send(get("/builds/first")));
+        assertEquals("[\"second\"]", send(get("/runners/r1")));
     }
 
     private String send(RequestBuilder request) throws Exception {
