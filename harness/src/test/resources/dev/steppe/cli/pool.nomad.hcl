@@ -1,8 +1,4 @@
 node_pool "gpu" {
-  time_limits {
-    default = "90m"
-    max     = "48h"
-  }
   description = "machines with accelerators"
 
   meta {
