@@ -29,9 +29,9 @@ public final class AgentHost implements AutoCloseable {
     private static final long DORMANT_MAX_NS = 500_000_000;
     private static final long SIGNALLED_MIN_NS = 1_000_000;
     private static final long SIGNALLED_MAX_NS = 200_000_000;
-    /** A thread sleeps for this part of the time that it has been idle. */
+    /** A thread sleeps for the time that it has been idle, divided by this number. */
     private static final int IDLE_SHARE = 2;
-    /** Instead of a time to sleep: the idle strategy decides. */
+    /** Returned instead of a time to sleep if the idle strategy is to decide. */
     private static final long POLL = -1;
     /** Rounds without work before a thread may sleep: spinning and yielding cost less than being woken. */
     private static final int SLEEP_AFTER_ROUNDS = 15;
@@ -335,9 +335,9 @@ public final class AgentHost implements AutoCloseable {
      * signalled gain nothing from shorter sleeps, each of which costs two context switches.
      *
      * <p>The sleep grows with {@code sleptNs}, the time since the last work or signal. A timer that an agent has set
-     * before is thus late by half of its length at most, and no agent has to know all of its timers: one of 40 ms fires
-     * within 60 ms. An agent that is not dormant is late by 200 ms at most. For a timer that must be on time, it has
-     * {@link WakeableAgent#untilDueNs}.
+     * before is thus late by half of its length at most, and no agent has to know all of its timers: a timer of 40 ms
+     * fires within 60 ms. An agent that is not dormant is late by 200 ms at most. For a timer that must be on time, it
+     * has {@link WakeableAgent#untilDueNs}.
      */
     static long sleepNs(List<Agent> agents, long sleptNs) {
         long shareNs = sleptNs / IDLE_SHARE;
@@ -348,7 +348,7 @@ public final class AgentHost implements AutoCloseable {
             }
             if (!agent.isDormant()) {
                 if (agent instanceof BlockingAgent) {
-                    return POLL; // Its strategy parks for longer.
+                    return POLL; // The idle strategy of a blocking agent parks for longer.
                 }
                 sleepNs = Math.min(sleepNs, Math.max(SIGNALLED_MIN_NS, Math.min(shareNs, SIGNALLED_MAX_NS)));
             }
@@ -420,7 +420,7 @@ public final class AgentHost implements AutoCloseable {
 
     private void fail(Throwable cause) {
         running = false;
-        failStop.stop(); // First, because everything else may fail when the heap is exhausted.
+        failStop.stop(); // The server is stopped first, because everything else may fail when the heap is exhausted.
         failStop.halt(HaltSwitch.BROKEN, "an agent failed: " + cause, cause);
     }
 }

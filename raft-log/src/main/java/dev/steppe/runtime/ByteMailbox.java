@@ -32,7 +32,7 @@ public final class ByteMailbox {
     /** Longest message, and the most bytes of long messages that may be queued at once. */
     public static final int LONG_MAX_BYTES = 1 << 25;
 
-    /** Enough for a group that is idle, or nearly so. */
+    /** The initial size, which is enough for a group that is idle, or nearly so. */
     private static final int START_BYTES = 1 << 18;
 
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * follower leads meanwhile, so a thread is started only if all are inside tasks. Without tasks the threads end one
  * after the other. Thread-safe; the lock guards all fields.
  *
- * <p>The executors of the JDK do not do: those that end an idle thread wake it for that again and again while it waits
- * for a later task, and those that start threads on demand cannot wait for a time.
+ * <p>The executors of the JDK are unsuitable. An executor that ends idle threads keeps waking a thread for that check
+ * while the thread waits for a later task, and an executor that starts threads on demand cannot delay a task.
  */
 final class DelayTimer {
     private static final System.Logger LOG = System.getLogger("dev.steppe");
-    /** Further threads end when they return from their task. */
+    /** The most threads that wait for tasks; further threads end when they return from their task. */
     private static final int FREE_MAX_COUNT = 4;
-    /** A century, so that no sum overflows. */
+    /** The longest delay: a century, so that no sum overflows. */
     private static final long DELAY_MAX_NS = TimeUnit.DAYS.toNanos(36_500);
 
     private final String name;
@@ -107,7 +107,10 @@ final class DelayTimer {
         }
     }
 
-    /** It is no thread of {@link NamedThreads}, as the tasks are an embedder's continuations and may block. */
+    /**
+     * Starts a plain thread, not one of {@link NamedThreads}, as the tasks are an embedder's continuations and may
+     * block.
+     */
     private void startThread() {
         Thread thread = new Thread(null, this::work, name, 0, false);
         thread.setDaemon(true);
@@ -143,7 +146,7 @@ final class DelayTimer {
             lock.unlock();
         }
         if (task != null) {
-            Thread.interrupted(); // An earlier task may have left it.
+            Thread.interrupted(); // An earlier task may have left the interrupt flag set.
             task.run();
         }
         return task != null;

@@ -21,7 +21,7 @@ public final class Delays {
         };
     }
 
-    /** The same for one task. If the result is cancelled, the timer forgets the task at once. */
+    /** Runs {@code task} after {@code delayMs}. If the result is cancelled, the timer forgets the task at once. */
     public static Future<?> schedule(long delayMs, Runnable task) {
         return TIMER.schedule(delayMs, task);
     }

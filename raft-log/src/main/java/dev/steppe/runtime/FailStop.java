@@ -24,7 +24,10 @@ public final class FailStop implements HaltSwitch {
         this.behind = behind;
     }
 
-    /** {@code haltSwitch} itself if it is a fail-stop already: then the parts of a server stop together. */
+    /**
+     * Wraps {@code haltSwitch} in a fail-stop. Returns {@code haltSwitch} itself if it is a fail-stop already: then the
+     * parts of a server stop together.
+     */
     public static FailStop of(HaltSwitch haltSwitch) {
         return haltSwitch instanceof FailStop same ? same : new FailStop(haltSwitch);
     }

@@ -24,9 +24,9 @@ final class GrowingRing {
     private final ManyToOneRingBuffer small;
     private final int fullBytes;
     private volatile @Nullable ManyToOneRingBuffer large;
-    /** No larger ring follows. */
+    /** Whether the ring has its final size, so that no larger ring follows. */
     private volatile boolean isFullSize;
-    /** Set by the reader. */
+    /** Whether the small ring rejects all writes. Set by the reader. */
     private volatile boolean isSmallClosed;
 
     /** Both sizes are rounded up to powers of two. */

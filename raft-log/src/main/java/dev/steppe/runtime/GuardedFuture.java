@@ -25,8 +25,8 @@ public final class GuardedFuture<T> extends CompletableFuture<T> {
     @FunctionalInterface
     public interface Guard {
         /**
-         * Null if the thread may simply wait. Otherwise work that the future may depend on, and that the thread does
-         * while it waits: each call does one step, and returns whether more is due at once.
+         * Returns null if the thread may simply wait. Otherwise returns work that the future may depend on, and that
+         * the thread does while it waits: each call does one step, and returns whether more is due at once.
          *
          * @throws IllegalStateException if the thread must not wait
          */
@@ -39,7 +39,10 @@ public final class GuardedFuture<T> extends CompletableFuture<T> {
         this.guard = guard;
     }
 
-    /** What a guard throws; {@code owner} is the noun for what has called back, such as {@code engine}. */
+    /**
+     * The exception that a guard throws; {@code owner} names the component that has invoked the callback, such as
+     * {@code engine}.
+     */
     public static IllegalStateException refusal(String owner) {
         return new IllegalStateException("a callback of this " + owner + " waits for one of its futures on thread "
                 + Thread.currentThread().getName() + ", which the " + owner + " needs to complete it: chain the future"
@@ -118,7 +121,10 @@ public final class GuardedFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    /** From Java 23 on, a cancellation arrives inside another one, whose message is only the name of the method. */
+    /**
+     * Unwraps the original cancellation. From Java 23 on, it arrives inside another {@code CancellationException},
+     * whose message is only the name of the method.
+     */
     private static CancellationException withReason(CancellationException thrown) {
         return thrown.getCause() instanceof CancellationException original ? original : thrown;
     }

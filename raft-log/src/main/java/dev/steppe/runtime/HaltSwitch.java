@@ -50,8 +50,8 @@ public interface HaltSwitch {
     }
 
     /**
-     * The root cause of {@code cause}, such as the message of the operating system; empty if the message already
-     * contains it.
+     * The root cause of {@code cause}, such as the message of the operating system; empty if {@code cause} has no cause
+     * of its own.
      */
     private static String reasonOf(Throwable cause) {
         Throwable bottom = cause;

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a computation whose memory grows with its input give up before it fills the heap. Any thread.
  *
- * <p>The computation calls {@link #require} with the least that its next stage needs, so nothing that fits is refused.
- * No such bound foresees everything, so its caller also asks {@link #isLacking} about whatever it throws, and then
- * refuses with the {@link #advice}.
+ * <p>The computation calls {@link #require} with the least memory that its next stage needs, so nothing that fits is
+ * refused. No such bound foresees everything, so its caller also asks {@link #isLacking} about whatever it throws, and
+ * then refuses with the {@link #advice}.
  */
 public final class HeapRoom {
-    /** With less than this part of the heap free, a JVM does little but collect garbage. */
+    /** The heap size divided by this number must stay free; with less, a JVM does little but collect garbage. */
     private static final int RESERVE_DIVISOR = 40;
     /** The advice is rounded up to a multiple of this. */
     private static final long STEP_MIB = 64;
@@ -48,7 +48,10 @@ public final class HeapRoom {
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
-    /** False if the JVM has ignored the request, so that garbage still counts as used. */
+    /**
+     * Requests a garbage collection. Returns false if the JVM has ignored the request, so that garbage still counts as
+     * used.
+     */
     private static boolean collect() {
         WeakReference<Object> garbage = new WeakReference<>(new Object());
         System.gc();

@@ -8,7 +8,7 @@ import org.agrona.concurrent.Agent;
  * Agents that run on the thread of a {@link Carrier}: after a signal, after a duty cycle that did work, and once per
  * tick. Everything but {@link #wake} and {@link #end} happens on that thread.
  *
- * <p>Access modes: {@code turnDue} is set by compare-and-set by the thread that requests a duty cycle, and cleared
+ * <p>Access modes: {@code isCycleDue} is set by compare-and-set by the thread that requests a duty cycle, and cleared
  * before the cycle polls anything.
  */
 final class HostedAgents {

@@ -20,7 +20,7 @@ public final class ManualClock implements NanoClock, EpochClock {
         return nowNs.get();
     }
 
-    /** The same time in milliseconds. */
+    /** The time of {@link #nanoTime()} in milliseconds. */
     @Override
     public long time() {
         return TimeUnit.NANOSECONDS.toMillis(nowNs.get());

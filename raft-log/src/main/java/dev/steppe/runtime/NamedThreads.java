@@ -13,8 +13,8 @@ public final class NamedThreads implements ThreadFactory {
     static final String PREFIX = "steppe-";
 
     /**
-     * Fixed, so that results do not depend on {@code -Xss} or the JIT compiler: the longest patterns overflow the
-     * default stack, and then match nothing. Only pages in use take memory.
+     * The stack size is fixed, so that results do not depend on {@code -Xss} or the JIT compiler: the longest patterns
+     * overflow the default stack, and then match nothing. Only pages in use take memory.
      */
     private static final long STACK_BYTES = 8L << 20;
 

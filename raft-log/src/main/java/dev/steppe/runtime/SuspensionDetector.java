@@ -11,7 +11,7 @@ import org.agrona.concurrent.EpochClock;
  * <p>Owned by one thread. Costs a reading of the wall clock.
  */
 public final class SuspensionDetector {
-    /** The wall clock shows whole milliseconds. */
+    /** The tolerance for a lead of the wall clock, which shows only whole milliseconds. */
     private static final long RESOLUTION_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final EpochClock wallClock;

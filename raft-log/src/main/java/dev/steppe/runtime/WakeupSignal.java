@@ -37,7 +37,7 @@ public final class WakeupSignal {
         onRaised = newAction;
     }
 
-    /** If false, the next signal runs the wake-up action. Draining thread only. */
+    /** Whether the signal is raised. If it is not, the next signal runs the wake-up action. Draining thread only. */
     boolean isRaised() {
         return isRaised.get();
     }

@@ -40,7 +40,7 @@ public record Endpoint(String address, int frameMaxBytes, String build) {
         }
     }
 
-    /** Without a build. */
+    /** Creates an endpoint that announces no build. */
     public Endpoint(String address, int frameMaxBytes) {
         this(address, frameMaxBytes, "");
     }
@@ -89,7 +89,10 @@ public record Endpoint(String address, int frameMaxBytes, String build) {
                 buildAt(buffer, offset + usedBytes, length - usedBytes));
     }
 
-    /** Empty if the bytes name no build. It is only displayed, and so no reason to refuse a link. */
+    /**
+     * Decodes the name of the build; empty if the bytes contain no valid name. The name is only displayed, so an
+     * invalid one is no reason to refuse a link.
+     */
     private static String buildAt(DirectBuffer buffer, int offset, int length) {
         int count = length == 0 ? 0 : Byte.toUnsignedInt(buffer.getByte(offset));
         if (count >= length) {

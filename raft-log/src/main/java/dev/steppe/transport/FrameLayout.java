@@ -48,7 +48,7 @@ public final class FrameLayout {
      */
     public static final byte UNSUPPORTED = 7;
 
-    /** Kind: the sender's renewed certificate. Only on links whose TLS handshake has agreed on it. */
+    /** A frame with the sender's renewed certificate. Only on links whose TLS handshake has agreed on it. */
     public static final byte RENEWAL = 8;
 
     /** Longest body of an UNSUPPORTED frame. */

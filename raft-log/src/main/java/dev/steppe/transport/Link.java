@@ -28,28 +28,28 @@ public interface Link {
     PeerIdentity peer();
 
     /**
-     * Highest message version that both ends support; known before the first frame. 0, as here, for a peer whose build
-     * announces nothing. Any thread.
+     * Highest message version that both ends support; known before the first frame. 0, the default, for a peer whose
+     * build announces nothing. Any thread.
      */
     default int peerVersion() {
         return 0;
     }
 
     /**
-     * Highest level of replicated state that the peer's build announced when this link came up; 0, as here, if it
+     * Highest level of replicated state that the peer's build announced when this link came up; 0, the default, if it
      * announced none. Any thread.
      */
     default int peerLevel() {
         return 0;
     }
 
-    /** The name of the peer's program; empty, as here, if it announces none. Any thread. */
+    /** The name of the peer's program; empty, the default, if it announces none. Any thread. */
     default String peerBuild() {
         return "";
     }
 
     /**
-     * Where this side reached the peer, {@code host:port}; empty, as here, if the peer dialled, or if the transport
+     * Where this side reached the peer, {@code host:port}; empty, the default, if the peer dialled, or if the transport
      * does not record it. Any thread.
      */
     default String dialledAddress() {
@@ -57,8 +57,8 @@ public interface Link {
     }
 
     /**
-     * The address that the peer announces as its own, {@code host:port}; empty, as here, if it announces none. It may
-     * be wrong, and may lead to another server. Any thread.
+     * The address that the peer announces as its own, {@code host:port}; empty, the default, if it announces none. It
+     * may be wrong, and may lead to another server. Any thread.
      */
     default String peerAddress() {
         return "";
@@ -69,7 +69,7 @@ public interface Link {
      * reply ({@link LinkListener#onUnsupported}). Never blocks; may be lost like any frame. Any thread.
      *
      * @param buffer contains the message from {@code offset} on; copied before the call returns
-     * @return whether the peer's build understands such a reply; if not, as here, nothing was sent
+     * @return whether the peer's build understands such a reply; if not, as by default, nothing was sent
      */
     default boolean answerUnsupported(DirectBuffer buffer, int offset, int length) {
         return false;

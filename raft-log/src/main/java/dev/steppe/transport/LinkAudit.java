@@ -13,7 +13,7 @@ public interface LinkAudit {
     void onRefusal(Refusal refusal);
 
     /**
-     * One line of the security log. Contains no secret, and of the peer's data printable ASCII only.
+     * One line of the security log. Contains no secret, and only printable ASCII from the peer's data.
      *
      * @param lane the lane on which it happened
      * @param address the remote address

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map of texts in their natural order, in two arrays. Records that are built of one another share it
- * without a copy, and it takes less than half the memory of a tree.
+ * An immutable map of string keys in their natural order, stored in two arrays. Records that are derived from one
+ * another share the map without a copy, and it takes less than half the memory of a tree.
  *
  * @param <V> type of the values, which are never null
  */
@@ -35,7 +35,7 @@ public class ArraySortedMap<V> extends AbstractMap<String, V> implements SortedM
         values = entries.isEmpty() ? NO_KEYS : ((ArraySortedMap<V>) entries).values;
     }
 
-    /** These entries, without what a subclass adds to them. */
+    /** Returns the entries as a plain {@code ArraySortedMap}, without the state that a subclass adds. */
     final SortedMap<String, V> plain() {
         return getClass() == ArraySortedMap.class ? this : new ArraySortedMap<>(keys, values);
     }
@@ -45,7 +45,10 @@ public class ArraySortedMap<V> extends AbstractMap<String, V> implements SortedM
         return new ArraySortedMap<>(keys, values);
     }
 
-    /** A map equal to {@code map}, which shares the keys of {@code sibling} if both are of this class and alike. */
+    /**
+     * A map equal to {@code map}, which shares the keys of {@code sibling} if both are of this class and have equal
+     * keys.
+     */
     public static <V> SortedMap<String, V> sharingKeys(SortedMap<String, V> map, SortedMap<String, V> sibling) {
         return map instanceof ArraySortedMap<V> own
                         && sibling instanceof ArraySortedMap<V> other

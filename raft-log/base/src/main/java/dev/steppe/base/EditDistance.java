@@ -1,6 +1,9 @@
 package dev.steppe.base;
 
-/** Counts the edits between two words, for suggestions in messages. Takes time by the product of their lengths. */
+/**
+ * Counts the edits between two words, for suggestions in messages. The time is proportional to the product of their
+ * lengths.
+ */
 public final class EditDistance {
     private EditDistance() {}
 

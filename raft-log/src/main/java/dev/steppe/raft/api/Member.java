@@ -32,7 +32,7 @@ public record Member(int id, String host, int port, String listenAddress) {
         return port == 0 ? host : host + ":" + port;
     }
 
-    /** The same server, listening on {@code newListenAddress}, {@code host:port}. */
+    /** Returns a copy of this member that listens on {@code newListenAddress}, {@code host:port}. */
     public Member listeningAt(String newListenAddress) {
         return new Member(id, host, port, newListenAddress);
     }

@@ -13,7 +13,7 @@ public sealed interface MembershipChange {
 
     /**
      * Makes a learner that has caught up a voter. It has caught up when it confirms a heartbeat within the election
-     * time-out, and has all that was committed before that heartbeat.
+     * time-out, and has every entry that was committed before that heartbeat.
      */
     record Promote(int memberId) implements MembershipChange {}
 

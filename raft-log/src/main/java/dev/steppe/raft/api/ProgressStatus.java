@@ -21,7 +21,7 @@ public record ProgressStatus(
         followers = List.copyOf(followers);
     }
 
-    /** Of a member that has heard no leader. */
+    /** Creates the status of a member that has not heard from any leader. */
     public ProgressStatus(List<FollowerProgress> followers, long applyLagMs, SnapshotFailures snapshotFailures) {
         this(followers, applyLagMs, snapshotFailures, -1);
     }

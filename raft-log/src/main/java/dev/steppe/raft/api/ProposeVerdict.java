@@ -9,8 +9,8 @@ public enum ProposeVerdict {
     /** This member is not the leader; {@link RaftStatus#leaderId()} may name it. The request was not accepted. */
     NOT_LEADER,
     /**
-     * Longer than the limit for one entry ({@link RaftConfig#maxEntryBytes()}), or than a transport frame to the other
-     * members. The request was not accepted.
+     * The command is longer than the limit for one entry ({@link RaftConfig#maxEntryBytes()}), or than a transport
+     * frame to the other members. The request was not accepted.
      */
     TOO_LARGE,
     /** The server is closed or has stopped after a fault. The request was not accepted. */

@@ -40,12 +40,12 @@ public record RaftConfig(
         }
     }
 
-    /** With {@link Options#DEFAULT}. */
+    /** Creates a configuration with {@link Options#DEFAULT}. */
     public RaftConfig(long clusterId, String region, int memberId, List<Member> members, Timing timing, Limits limits) {
         this(clusterId, region, memberId, members, timing, limits, Options.DEFAULT);
     }
 
-    /** The same with other options. */
+    /** Returns a copy of this configuration with other options. */
     public RaftConfig with(Options newOptions) {
         return new RaftConfig(clusterId, region, memberId, members, timing, limits, newOptions);
     }
@@ -178,7 +178,7 @@ public record RaftConfig(
             }
         }
 
-        /** With positional writes. */
+        /** Creates options with positional writes. */
         public Options(
                 Snapshots snapshots,
                 int maxClockDriftPpm,
@@ -194,30 +194,30 @@ public record RaftConfig(
                     WriteStrategy.POSITIONAL);
         }
 
-        /** The same for a server that joins. */
+        /** Returns a copy of these options for a server that joins an existing group. */
         public Options joining() {
             return new Options(snapshots, maxClockDriftPpm, voterRoundTripMaxMs, sessionMaxCount, true, strategy);
         }
 
-        /** The same with other snapshots. */
+        /** Returns a copy of these options with other snapshot settings. */
         public Options with(Snapshots newSnapshots) {
             return new Options(
                     newSnapshots, maxClockDriftPpm, voterRoundTripMaxMs, sessionMaxCount, isJoining, strategy);
         }
 
-        /** The same with another write strategy. */
+        /** Returns a copy of these options with another write strategy. */
         public Options with(WriteStrategy newStrategy) {
             return new Options(
                     snapshots, maxClockDriftPpm, voterRoundTripMaxMs, sessionMaxCount, isJoining, newStrategy);
         }
 
-        /** The same with lease reads. */
+        /** Returns a copy of these options with lease reads enabled. */
         public Options withLease(int newMaxClockDriftPpm) {
             return new Options(
                     snapshots, newMaxClockDriftPpm, voterRoundTripMaxMs, sessionMaxCount, isJoining, strategy);
         }
 
-        /** The same with another limit to a voter's round trip. */
+        /** Returns a copy of these options with another limit on a voter's round trip. */
         public Options withVotersWithin(long newVoterRoundTripMaxMs) {
             return new Options(
                     snapshots, maxClockDriftPpm, newVoterRoundTripMaxMs, sessionMaxCount, isJoining, strategy);

@@ -80,13 +80,16 @@ public interface RaftServer<R> extends AutoCloseable {
      */
     void snapshotNow();
 
-    /** The highest {@link #entryTimeMs()} that this method has seen, so it never decreases. */
+    /**
+     * The log time in milliseconds: the highest {@link #entryTimeMs()} that this method has seen, so it never
+     * decreases.
+     */
     long logTimeMs();
 
     /**
      * The log time in milliseconds that a batch written now would carry: exact on the leader, elsewhere an estimate. It
-     * never decreases during a leadership. At its end it falls back to the time of the last entry, from which the next
-     * leader counts, so a leader's timers should use this time and start anew with each leadership.
+     * never decreases during a leadership. When the leadership ends, it falls back to the time of the last entry, from
+     * which the next leader counts, so a leader's timers should use this time and start anew with each leadership.
      */
     default long entryTimeMs() {
         return logTimeMs();

@@ -31,7 +31,7 @@ public record RaftStatus(
         StartStatus start,
         ProgressStatus progress) {
 
-    /** A member whose group has started, without progress. */
+    /** Creates the status of a member whose group has started, with {@link ProgressStatus#NONE} as its progress. */
     public RaftStatus(
             int memberId,
             Role role,
@@ -58,7 +58,7 @@ public record RaftStatus(
                 ProgressStatus.NONE);
     }
 
-    /** A member with enough disk space. */
+    /** Creates the status of a member with enough disk space. */
     public RaftStatus(
             int memberId,
             Role role,
@@ -86,7 +86,7 @@ public record RaftStatus(
         /** Enough space for everything. */
         public static final DiskStatus ROOMY = new DiskStatus(false, false, 0);
 
-        /** A member that can free its disk by itself. */
+        /** Creates the disk status of a member that can free enough space without an operator. */
         public DiskStatus(boolean isFull, boolean isShort, long refusedSnapshotCount) {
             this(isFull, isShort, refusedSnapshotCount, 0);
         }
@@ -114,7 +114,7 @@ public record RaftStatus(
             long firstIndex,
             boolean isRemoved,
             String quarantineReason) {
-        /** A member that was not removed and has no reason for a quarantine. */
+        /** Creates the group status of a member that was not removed, with an empty quarantine reason. */
         public GroupStatus(
                 long membershipIndex,
                 Membership membership,

@@ -38,7 +38,10 @@ public record StartStatus(List<Awaited> awaited) {
         OTHER_GROUP,
         /** Connected, but no reply yet. */
         NO_ANSWER,
-        /** Its group has started, with another directory of this member than the empty one here. */
+        /**
+         * The voter's group has already started, and knows this member by another data directory than the empty one
+         * here.
+         */
         OTHER_DIRECTORY
     }
 }

@@ -12,13 +12,13 @@ import dev.steppe.raft.quorum.Membership;
  * @param inFlightMaxBytes most bytes of entries in flight to one follower; one message may always be in flight. A chunk
  *     of a snapshot is at most a quarter of it and at most {@value #CHUNK_MAX_BYTES} bytes
  * @param maxClockDriftPpm {@link #NO_LEASE}, or by how many millionths two clocks of the group may drift apart within
- *     one election time-out. With a drift, a leader answers reads without a round while a majority has replied to a
- *     round sent less than the shortest time-out, less the drift, ago. This is linearizable only if no clock of the
- *     group drifts further and all members have a drift configured. A process that was paused is safe if its next step
- *     gets the current time; a clock that was stopped is safe if the core is informed first
- *     ({@link RaftInput.Signal#SUSPENDED}). Members may have different time-outs: the shortest one reported to the
- *     leader counts ({@link RaftInput.ElectionTimeoutReported}). A member that restarts with a shorter one and is cut
- *     off from the leader from the start cannot report it
+ *     one election time-out. With a drift, a leader holds a lease and answers reads without a heartbeat round. The
+ *     lease starts when a round that a majority confirms was sent, and lasts for the shortest time-out minus the drift.
+ *     This is linearizable only if no clock of the group drifts further and all members have a drift configured. A
+ *     process that was paused is safe if its next step gets the current time; a clock that was stopped is safe if the
+ *     core is informed first ({@link RaftInput.Signal#SUSPENDED}). Members may have different time-outs: the shortest
+ *     one reported to the leader counts ({@link RaftInput.ElectionTimeoutReported}). A member that restarts with a
+ *     shorter one and is cut off from the leader from the start cannot report it
  */
 public record CoreSettings(
         int memberId, long directoryId, long incarnation, Times times, int inFlightMaxBytes, int maxClockDriftPpm) {
@@ -91,7 +91,7 @@ public record CoreSettings(
             return isChosen ? electionMaxNs : electionMinNs;
         }
 
-        /** The longest election time-out, exclusive, that goes with the shortest {@code minNs}. */
+        /** The longest election time-out, exclusive, if the shortest is {@code minNs}. */
         long longestWith(long minNs) {
             return isChosen ? 2 * minNs : electionMaxNs;
         }

@@ -106,7 +106,10 @@ final class Election {
         restartTimer(nowNs);
     }
 
-    /** This member may vote again; if it is the only voter, it starts an election at once. */
+    /**
+     * Called when the quarantine has ended and this member may vote again. The only voter of a group starts an election
+     * at once.
+     */
     void healed(long nowNs) {
         if (isSoleVoter()) {
             deadlineNs = nowNs;
@@ -174,7 +177,10 @@ final class Election {
         }
     }
 
-    /** The votes of this round may be older than they seem, so they no longer count. */
+    /**
+     * Called after the machine was suspended: the votes of this round may be older than they seem, so they no longer
+     * count.
+     */
     void suspended(long nowNs) {
         requestsSentNs = nowNs - memberState.settings.times().longestNs();
     }
@@ -213,7 +219,7 @@ final class Election {
             return;
         }
         if (memberState.quarantine() == Quarantine.DOUBTFUL && nowNs >= doubtEndsNs) {
-            // No member could have restored this one meanwhile: all may have lost power at once.
+            // No leader has restored this member in time, so all members may have lost power at once.
             memberState.endQuarantine();
         }
         if (mayBootstrap() && nowNs >= bootstrap.dueNs()) {
@@ -284,8 +290,8 @@ final class Election {
     }
 
     /**
-     * Votes may be delayed for any time, and one of a voter's earlier incarnation must not count for ever. Requests
-     * leave only when the candidate's term is forced, so nobody can have voted before that.
+     * Votes may be delayed for any time, and a vote from a voter's earlier incarnation must not count for ever.
+     * Requests leave only when the candidate's term is forced, so nobody can have voted before that.
      */
     private boolean haveVotesExpired(long nowNs) {
         return memberState.role() == Role.CANDIDATE
@@ -345,7 +351,10 @@ final class Election {
         return nowNs < stickyUntilNs && memberState.leaderId() != candidateId;
     }
 
-    /** Later last term, or equal last term and no shorter log (Raft paper §5.4.1). */
+    /**
+     * Whether the candidate's log is at least as up to date as ours: it has a later last term, or the same last term
+     * and is not shorter (Raft paper §5.4.1).
+     */
     private boolean isUpToDate(VoteRequest request) {
         long ownLastTerm = memberState.terms.lastTerm();
         return request.lastTerm() > ownLastTerm

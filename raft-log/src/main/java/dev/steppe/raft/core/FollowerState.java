@@ -40,7 +40,10 @@ final class FollowerState {
         reportedIndex = other.reportedIndex;
     }
 
-    /** This member may have made promises in a later incarnation than its own; none of them are known any more. */
+    /**
+     * Restarts the quarantine after the directory turned out to be an older copy. This member may have made promises in
+     * a later incarnation than its own, and no longer knows them.
+     */
     void restored(long nowNs) {
         quarantineExit = new QuarantineExit(nowNs + memberState.settings.times().quarantineNs());
     }
@@ -100,7 +103,10 @@ final class FollowerState {
         }
     }
 
-    /** More is forced: reports it to the leader if it concerns entries that agree with the leader's log. */
+    /**
+     * Called when more of the log is forced. Reports the progress to the leader if the forced entries agree with the
+     * leader's log.
+     */
     void onForced(long nowNs, RaftOutput output) {
         if (hasLeaderWithLog()) {
             endQuarantineIfComplete(nowNs);
@@ -220,8 +226,8 @@ final class FollowerState {
 
     private void replyRefusing(
             AppendRequest request, long refusedPrevIndex, long conflictIndex, long conflictTerm, RaftOutput output) {
-        // The reply has our term, so its round would pass for one of this term. The sender may lead again with another
-        // directory, whose incarnations and rounds count from the start.
+        // The reply carries our term, so an older request's round id would be mistaken for a round of this term. The
+        // sender may lead again with another directory, whose incarnations and rounds count from the start.
         long roundId = request.term() == memberState.term() ? request.roundId() : 0;
         output.appendReply(request.fromMember(), memberState.hardSequence(), 0)
                 .from(

@@ -5,18 +5,18 @@ import dev.steppe.raft.quorum.QuorumValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members that a leader replicates to, according to the membership in force, and what a majority of its voters has
- * reached. The leader counts only if it is a voter itself; learners never count, nor does a voter that has not
- * confirmed in its present incarnation that it counts.
+ * The members that a leader replicates to, according to the membership in force, and the progress of a majority of its
+ * voters. The leader counts only if it is a voter itself; learners never count, nor does a voter that has not confirmed
+ * in its present incarnation that it counts.
  */
 final class Followers {
     private final int ownId;
     private final QuorumValue quorum = new QuorumValue(Membership.VOTERS_MAX);
     private Membership membership;
-    /** By ordinal of the membership; the leader's own element is unused. */
+    /** The progress of each member, by its ordinal in the membership; the leader's own element is unused. */
     private Progress[] peers = new Progress[0];
 
-    /** For the member {@code ownId}; {@link #begin} must be called first. */
+    /** Creates the followers of the leader {@code ownId}; {@link #begin} must be called first. */
     Followers(int ownId, Membership membership) {
         this.ownId = ownId;
         this.membership = membership;

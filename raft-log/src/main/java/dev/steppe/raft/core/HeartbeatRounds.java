@@ -28,8 +28,8 @@ final class HeartbeatRounds {
     }
 
     /**
-     * No round so far gives a lease any more, because the members that confirmed it may not be those that elect the
-     * next leader.
+     * Revokes the lease of every round sent so far, because the members that confirmed such a round may differ from the
+     * members that elect the next leader.
      */
     void voidLease() {
         voidRoundId = lastRoundId;

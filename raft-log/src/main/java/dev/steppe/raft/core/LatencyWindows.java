@@ -21,7 +21,7 @@ public final class LatencyWindows {
     private final AbstractHistogram[] windows = new AbstractHistogram[WINDOW_COUNT];
     private final AbstractHistogram merged = emptyHistogram();
     private long windowOrdinal;
-    /** Null if a window has changed since they were merged. */
+    /** The cached summary of all windows; null if a window has changed since the last merge. */
     private @Nullable Latency recent;
 
     /**
@@ -38,7 +38,7 @@ public final class LatencyWindows {
         windowOrdinal = nowNs / windowNs;
     }
 
-    /** Records one latency; a negative one as zero, one above {@link #LONGEST_NS} as that. */
+    /** Records one latency, clamped to the range from zero to {@link #LONGEST_NS}. */
     public void record(long latencyNs, long nowNs) {
         advance(nowNs);
         recent = null;

@@ -148,12 +148,14 @@ final class LeaderState {
         }
     }
 
-    /** A member reports that, after hearing this leader, it votes for nobody else for at least that long. */
+    /**
+     * A member reports that, after hearing this leader, it votes for nobody else for at least {@code electionMinNs}.
+     */
     void onElectionTimeoutReported(long electionMinNs) {
         lowestElectionMinNs = Math.min(lowestElectionMinNs, electionMinNs);
     }
 
-    /** The rounds sent so far may be older than they seem. */
+    /** Revokes the lease after the machine was suspended: the rounds sent so far may be older than they seem. */
     void suspended() {
         heartbeatRounds.voidLease();
     }
@@ -164,7 +166,7 @@ final class LeaderState {
         raiseCommit();
     }
 
-    /** A member's reply in this term to this incarnation. */
+    /** Handles a member's reply to an append that this incarnation sent in this term. */
     void onAppendReply(AppendReply reply, long nowNs) {
         boolean isInvalid = reply.roundId() > roundId
                 || reply.storedIndex() > memberState.terms.lastIndex()
@@ -184,7 +186,7 @@ final class LeaderState {
         }
     }
 
-    /** A member's reply in this term to this incarnation. */
+    /** Handles a member's reply to a snapshot chunk that this incarnation sent in this term. */
     void onInstallSnapshotReply(InstallSnapshotReply reply, long nowNs) {
         Progress progress = heard(reply, nowNs);
         if (progress == null) {
@@ -232,7 +234,8 @@ final class LeaderState {
         boolean isHeartbeatDue = nowNs >= heartbeatDueNs;
         boolean readRound = pendingReads.areWaiting() && isSettled() && !pendingReads.areUnderWay();
         if (isHeartbeatDue || readRound) {
-            // With every round, not only with heartbeats: while reads keep starting rounds, no heartbeat is ever due.
+            // Directories are pinned with every round, not only with heartbeats: while reads keep starting rounds, no
+            // heartbeat is ever due.
             pin(nowNs, output);
             beginRound(nowNs, output);
             // A sole voter is its own majority.

@@ -103,7 +103,7 @@ public final class LogTerms {
         if (runCount > 0) {
             runFirstIndexes[0] = Math.max(runFirstIndexes[0], index + 1);
         }
-        // The last mark at or before the base stays: the lengths behind the base are calculated from it.
+        // The last mark at or before the base stays: the lengths after the base are calculated from it.
         int firstMark = firstMarkFrom(index + 1);
         dropMarks(Math.max(0, firstMark - 1));
     }
@@ -134,7 +134,8 @@ public final class LogTerms {
         }
         long markedBytes = markCount == 0 ? 0 : markBytes[markCount - 1];
         if (lastBytes > markedBytes && lastBytes + entryBytes - markedBytes > 2L * strideBytes) {
-            // Messages end at marks. Without this one, a message could be longer than the one that brought its entries.
+            // Messages end at marks. Without this mark, a message could be longer than the message that brought its
+            // entries.
             addMark(lastIndex, lastBytes);
             markedBytes = lastBytes;
         }

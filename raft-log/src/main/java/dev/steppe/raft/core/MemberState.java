@@ -26,7 +26,7 @@ final class MemberState {
     private boolean isInstalling;
     private long electionMinNs;
 
-    /** State that must be forced to disk before it takes effect, and how much of it is. */
+    /** State that must be forced to disk before it takes effect, and how much of it has been forced. */
     private static final class HardState {
         private long term;
         private int votedFor;
@@ -35,7 +35,10 @@ final class MemberState {
         private long forcedSequence;
         /** The end of the quarantine is durable once this sequence is forced. */
         private long quarantineEndSequence;
-        /** Replaces the incarnation of the settings if that had been used before; 0 if it had not. */
+        /**
+         * The incarnation that replaces the one in the settings if that turned out to have been used before; otherwise
+         * 0.
+         */
         private long laterIncarnation;
 
         HardState(long term, int votedFor, Quarantine quarantine) {
@@ -128,12 +131,14 @@ final class MemberState {
         return new Sender(settings.memberId(), settings.directoryId(), incarnation(), hard.term);
     }
 
-    /** Incarnation of this member: that of its start, unless it had to take a later one. */
+    /**
+     * Incarnation of this member: the one that it started with, unless {@link #restored} has moved it to a later one.
+     */
     long incarnation() {
         return hard.laterIncarnation == 0 ? settings.incarnation() : hard.laterIncarnation;
     }
 
-    /** The incarnation to store with the hard state, 0 if it is that of the start. */
+    /** The incarnation to store with the hard state, 0 if the member still has the incarnation that it started with. */
     long laterIncarnation() {
         return hard.laterIncarnation;
     }
@@ -276,8 +281,8 @@ final class MemberState {
     }
 
     /**
-     * Ends the quarantine as soon as that is forced. Votes for the known leader, so that no other candidate gets the
-     * vote of this term.
+     * Ends the quarantine as soon as the new hard state is forced. Votes for the known leader, so that no other
+     * candidate gets the vote of this term.
      */
     void endQuarantine() {
         if (hard.quarantine == Quarantine.NONE) {
@@ -291,8 +296,9 @@ final class MemberState {
     }
 
     /**
-     * This directory was already used up to {@code knownIncarnation} but does not contain that: it was replaced by an
-     * older copy. The member takes a new incarnation, and counts again once a leader has restored it.
+     * Handles the discovery that the directory was replaced by an older copy: it has already been used up to
+     * {@code knownIncarnation}, but has no record of that incarnation. The member moves to a new incarnation, and
+     * counts again once a leader has restored it.
      */
     void restored(long knownIncarnation) {
         if (knownIncarnation <= incarnation()) {

@@ -71,7 +71,7 @@ public final class MemberStateHashes {
         private long hash;
         private long kind;
 
-        /** Sets all fields, for a state that was hashed in the first way. */
+        /** Sets all fields, with 0 as the kind of the hash. */
         public Report set(int newMemberId, boolean newIsVoter, long newHash) {
             memberId = newMemberId;
             isVoter = newIsVoter;

@@ -25,7 +25,7 @@ final class Progress {
     private long wantedIndex;
     private long timedRoundId;
     private long timedNs;
-    /** The commit index when the timed round started; unreachable once its confirmation is late. */
+    /** The commit index when the timed round started; {@code Long.MAX_VALUE} once the round's confirmation is late. */
     private long timedCommitIndex;
     /** The last entry that was streamed before the timed round; 0 if probing has intervened. */
     private long timedSentIndex;
@@ -33,7 +33,7 @@ final class Progress {
     private long contactNs;
     private long progressNs;
     /**
-     * Last entry and length of the snapshot sent last, until the follower has caught up with the entries behind it;
+     * Last entry and length of the snapshot sent last, until the follower has caught up with the entries after it;
      * otherwise 0.
      */
     private long restoredIndex;
@@ -173,8 +173,8 @@ final class Progress {
     }
 
     /**
-     * A round is being sent. If the follower has confirmed the timed one, a probe may be repeated; if it has not for
-     * {@code lateNs}, it does not keep up.
+     * A round is being sent. If the follower has confirmed the timed round, a probe may be repeated. If the timed round
+     * has been unconfirmed for {@code lateNs}, the follower no longer counts as caught up.
      */
     void roundSent(long roundId, long commitIndex, long nowNs, long lateNs) {
         if (confirmedRoundId >= timedRoundId) {
@@ -233,7 +233,7 @@ final class Progress {
 
     /**
      * Length of the snapshot from which the follower is being restored, from the first chunk until it has caught up
-     * with the entries behind that snapshot; 0 if there is none.
+     * with the entries after that snapshot; 0 if there is none.
      */
     long restoringBytes() {
         return transfer.index() == 0 ? restoredBytes : transfer.totalBytes();
@@ -275,15 +275,16 @@ final class Progress {
     }
 
     /**
-     * Whether the follower has confirmed a round without entries that were sent before it, and has made no progress for
-     * {@code stallNs}. Time alone proves no loss: on a slow link, repetitions would displace the entries themselves.
+     * Whether the follower has confirmed a round but lacks entries that were sent before that round, and has made no
+     * progress for {@code stallNs}. Time alone proves no loss: on a slow link, repetitions would displace the entries
+     * themselves.
      */
     boolean isStalled(long nowNs, long stallNs) {
         boolean hasLost = confirmedRoundId >= timedRoundId && storedIndex < timedSentIndex;
         return streaming && hasLost && nowNs - progressNs >= stallNs;
     }
 
-    /** Lets the transfer of a snapshot conclude from the timed round, if it is confirmed, that its chunk was lost. */
+    /** Lets the snapshot transfer detect a lost chunk, if the follower has confirmed the timed round. */
     void detectLostChunk(long nowNs, long stallNs) {
         if (timedRoundId != 0 && confirmedRoundId >= timedRoundId) {
             transfer.roundConfirmed(timedNs, nowNs, stallNs);

@@ -2,7 +2,7 @@ package dev.steppe.raft.core;
 
 /** Whether the content of a data directory can be trusted. */
 public enum Quarantine {
-    /** It can: the member votes and counts. */
+    /** The directory can be trusted: the member votes and counts. */
     NONE,
     /**
      * Unexplained bytes were found after the last whole batch. The member counts again once a leader has restored it,

@@ -23,7 +23,7 @@ final class QuarantineExit {
     private long floorTerm;
     private long floorIndex = -1;
 
-    /** For a member that counts no earlier than {@code earliestNs}. */
+    /** Creates the exit rule for a member that may count no earlier than {@code earliestNs}. */
     QuarantineExit(long earliestNs) {
         this.earliestNs = earliestNs;
     }

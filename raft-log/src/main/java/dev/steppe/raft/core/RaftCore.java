@@ -135,7 +135,7 @@ public final class RaftCore {
         expire(nowNs, output);
         if (memberState.role() == Role.LEADER) {
             leaderState.send(nowNs, output);
-            // It may have stepped down while sending.
+            // The leader may have stepped down while sending.
             settle(Role.LEADER, memberState.term(), nowNs, output);
         }
         if (roleBefore != memberState.role()
@@ -159,12 +159,18 @@ public final class RaftCore {
         return memberState.settings;
     }
 
-    /** Incarnation of this member: that of its start, or a later one if that turned out to have been used before. */
+    /**
+     * Incarnation of this member: the one that it started with, or a later one if that turned out to have been used
+     * before.
+     */
     public long incarnation() {
         return memberState.incarnation();
     }
 
-    /** Why this member neither votes nor counts; NONE if it does, or will as soon as that is forced. */
+    /**
+     * Why this member neither votes nor counts; NONE if it is not quarantined, or if the end of its quarantine only
+     * remains to be forced.
+     */
     public Quarantine quarantine() {
         return memberState.quarantine();
     }
@@ -180,7 +186,7 @@ public final class RaftCore {
     }
 
     /**
-     * Before which time no other member can lead, unless a later step gives the lease up. {@code Long.MIN_VALUE}
+     * The time before which no other member can lead, unless a later step gives the lease up. {@code Long.MIN_VALUE}
      * without a lease; {@code Long.MAX_VALUE} for a sole voter, which needs no clock.
      */
     public long leaseEndNs() {
@@ -222,7 +228,7 @@ public final class RaftCore {
         return memberState.commitIndex();
     }
 
-    /** Number of log truncations requested so far; a notice of the log repeats it. */
+    /** Number of log truncations requested so far; the log includes this number when it reports a force. */
     public long truncationCount() {
         return memberState.truncationCount();
     }
@@ -310,7 +316,7 @@ public final class RaftCore {
     }
 
     /**
-     * Length of the snapshot from which that member is restored, until the member has caught up with the entries behind
+     * Length of the snapshot from which that member is restored, until the member has caught up with the entries after
      * it; 0 if it is not being restored or this member does not lead.
      */
     public long restoringBytesOf(int memberId) {

@@ -129,7 +129,10 @@ public sealed interface RaftInput {
             return set(newReadId, true);
         }
 
-        /** The same for a read that may need a round although the leader has a lease. */
+        /**
+         * Sets the embedder's id of the read, and whether a lease may answer it. If not, the read needs a round even
+         * while the leader has a lease.
+         */
         public ReadRequested set(long newReadId, boolean newMayUseLease) {
             readId = newReadId;
             mayUseLease = newMayUseLease;

@@ -149,7 +149,7 @@ public final class RaftOutput {
         return hard.quarantine;
     }
 
-    /** Part 1: the incarnation to force, 0 if it is that with which this member started. */
+    /** Part 1: the incarnation to force, 0 if this member still has the incarnation that it started with. */
     public long hardIncarnation() {
         return hard.incarnation;
     }

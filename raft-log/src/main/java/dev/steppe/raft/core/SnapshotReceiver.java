@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Receives a leader's snapshot. Chunks are stored one after the other, each answered with the offset that is needed
  * next; after the last one is stored and the file verified, the log is replaced. A snapshot that contains nothing new
  * is answered as done at once. For a snapshot of another leader, or another incarnation of it, the first chunk is
- * requested; if part of the same file is already stored, the response to that chunk is the offset behind that part. A
+ * requested; if part of the same file is already stored, the response to that chunk is the offset after that part. A
  * file that was completed while this member was a candidate can be installed for any leader that offers the same or an
  * earlier position, because a snapshot contains only committed entries.
  */
@@ -108,7 +108,7 @@ final class SnapshotReceiver {
             if (isFromCurrentLeader()) {
                 reply(fromMember, fromIncarnation, index, totalBytes, true, output);
             }
-            // The store keeps the file, and deletes older files and entries for it.
+            // The store keeps the file, and deletes the older files and the entries that it replaces.
             memberState.snapshotTaken(new StoredSnapshot(index, term, totalBytes, received.membership()));
             forget();
         } else {

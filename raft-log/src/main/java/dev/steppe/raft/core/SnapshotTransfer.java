@@ -25,7 +25,7 @@ final class SnapshotTransfer {
     private int inFlightBytes;
     private long sentNs;
     private boolean isRepeated;
-    /** Whether the follower has accepted chunks of it. */
+    /** Whether the follower has accepted chunks of this snapshot. */
     private boolean isWanted;
 
     /** When the chunk in flight was sent for the first time. */
@@ -34,7 +34,10 @@ final class SnapshotTransfer {
     private long lastReplyNs;
     /** When the follower last advanced, or the transfer began. */
     private long advancedNs;
-    /** From when the chunk in flight counts as lost, since a later round has arrived; otherwise unreachable. */
+    /**
+     * The time from which the chunk in flight counts as lost, because the follower has confirmed a later round;
+     * otherwise {@code Long.MAX_VALUE}.
+     */
     private long lostNs = Long.MAX_VALUE;
 
     SnapshotTransfer copy() {
@@ -101,7 +104,7 @@ final class SnapshotTransfer {
         lostNs = Long.MAX_VALUE;
     }
 
-    /** Whether the follower has accepted chunks of it, in this incarnation or the one before. */
+    /** Whether the follower has accepted chunks of this snapshot, in this incarnation or the one before. */
     boolean isWanted() {
         return isWanted;
     }
@@ -111,12 +114,12 @@ final class SnapshotTransfer {
         return index;
     }
 
-    /** Term of its last entry. */
+    /** Term of the snapshot's last entry. */
     long term() {
         return term;
     }
 
-    /** Length of its file. */
+    /** Length of the snapshot's file. */
     long totalBytes() {
         return totalBytes;
     }

@@ -44,7 +44,7 @@ public final class BaseFile implements AutoCloseable {
         return pair.damagedOffset();
     }
 
-    /** Returns when both copies of what was read are on disk. */
+    /** Makes sure that both copies of the record that was read are on disk before it returns. */
     void repair() throws OperatingFault {
         pair.repair();
     }

@@ -15,7 +15,7 @@ import java.nio.ByteOrder;
  * verifies the chain too, and drops records that do not continue its log.
  */
 public final class EntryChain {
-    /** Replaces the checksum of the entry before the first. */
+    /** Stands in for the checksum of the previous entry when the first entry is chained. */
     public static final int ORIGIN = 0;
 
     private final Crc crc = new Crc();

@@ -66,7 +66,7 @@ public final class FrameHeader {
     private long watermarkTerm;
     private int chainCrcBefore;
 
-    /** For the log of {@code identity}. */
+    /** Creates a header for the log of {@code identity}. */
     FrameHeader(LogIdentity identity) {
         salt.putInt(0, identity.memberId());
     }
@@ -192,7 +192,9 @@ public final class FrameHeader {
         return watermarkTerm;
     }
 
-    /** Chain checksum of the last entry; for a truncation mark that before the first. */
+    /**
+     * Chain checksum of the last entry; for a truncation mark, the checksum of the entry before {@link #firstIndex()}.
+     */
     int chainCrcAfter() {
         return chainCrcAfter;
     }

@@ -140,9 +140,8 @@ final class FrameScan {
     }
 
     /**
-     * True if any header after the tail of the active segment was written after an entry or truncation mark had been
-     * forced that the table does not have. Headers with a lower number of truncation marks are remains and prove
-     * nothing.
+     * True if a header after the tail of the active segment proves that an entry or truncation mark was forced which
+     * the table lacks. Headers with a lower number of truncation marks are remains and prove nothing.
      */
     boolean isMoreKnownForced() {
         LogSegment segment = table.active();

@@ -18,7 +18,7 @@ public final class HardStateFile implements AutoCloseable {
     /** Length of the file in bytes. */
     public static final int FILE_BYTES = SlotPair.FILE_BYTES;
 
-    /** Replaces a member id: no vote in this term. */
+    /** Stands in for a member id if this server has not voted in this term. */
     static final int NOBODY = -1;
 
     private final SlotPair pair;
@@ -52,7 +52,7 @@ public final class HardStateFile implements AutoCloseable {
         return pair.damagedOffset();
     }
 
-    /** Returns when both copies of what was read are on disk. */
+    /** Makes sure that both copies of the record that was read are on disk before it returns. */
     void repair() throws OperatingFault {
         pair.repair();
     }

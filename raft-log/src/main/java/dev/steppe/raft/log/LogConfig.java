@@ -37,7 +37,7 @@ public record LogConfig(int segmentBytes, int batchMaxBytes, WriteStrategy strat
         }
     }
 
-    /** With positional writes. */
+    /** Creates a configuration with positional writes. */
     public LogConfig(int segmentBytes, int batchMaxBytes) {
         this(segmentBytes, batchMaxBytes, WriteStrategy.POSITIONAL);
     }

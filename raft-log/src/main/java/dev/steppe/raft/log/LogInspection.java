@@ -37,7 +37,7 @@ public record LogInspection(
         List<Segment> segments,
         List<DamagedCopy> damagedCopies) {
 
-    /** The same with one more damaged copy. */
+    /** Returns a copy of this inspection with one more damaged copy in its list. */
     public LogInspection with(DamagedCopy copy) {
         List<DamagedCopy> all = new ArrayList<>(damagedCopies);
         all.add(copy);

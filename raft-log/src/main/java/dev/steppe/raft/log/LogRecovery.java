@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For a torn tail, {@code vault} first records the quarantine {@code doubtful}; then the tail is zeroed up to its
  * last non-zero byte and gets a new tail mark. A final truncation mark is rewritten too. If the last segment has no
- * frame, so are frames of earlier segments, since rot can make a segment look begun. The log also restarts after the
- * snapshot if it has the snapshot's last entry with another term.
+ * frame, frames of earlier segments are rewritten as well, since rot can make a segment look begun. The log also
+ * restarts after the snapshot if it has the snapshot's last entry with another term.
  *
  * <p>Source: Rebello et al., Can Applications Recover from fsync Failures, ATC 2020, about the page cache.
  */

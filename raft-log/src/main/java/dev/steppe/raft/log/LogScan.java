@@ -72,8 +72,9 @@ final class LogScan {
     }
 
     /**
-     * A reading of files that a server writes meanwhile. Entries forced after the watermark was read may be missing.
-     * The server may reuse its old segments at any time, so callers must check every record again after copying it.
+     * Creates a scan of files that a running server writes meanwhile. Entries forced after the watermark was read may
+     * be missing. The server may reuse its old segments at any time, so callers must check every record again after
+     * copying it.
      */
     static LogScan ofRunning(StorageDirectory directory, LogPosition snapshot) {
         return new LogScan(directory, snapshot, WriteStrategy.POSITIONAL, true);
@@ -113,7 +114,10 @@ final class LogScan {
         return hardState == null ? damaged(HardStateFile.FILE_NAME, Reason.DAMAGED_VAULT) : refusal;
     }
 
-    /** Also called if term and vote are lost, because the entries still contain the membership. */
+    /**
+     * Reads the base file and the segments. Also called if term and vote are lost, because the entries still contain
+     * the membership.
+     */
     private @Nullable RecoveryVerdict readLog(List<String> names, LogIdentity identity) throws OperatingFault {
         BaseFile foundBase =
                 names.contains(BaseFile.FILE_NAME) ? BaseFile.read(open(BaseFile.FILE_NAME), identity) : null;

@@ -5,16 +5,16 @@ package dev.steppe.raft.log;
  * and vote, so that it survives restarts.
  */
 public enum QuarantineReason {
-    /** It votes and counts. */
+    /** The server votes and counts. */
     NONE(0),
     /**
      * Unexplained bytes after the last whole batch: either a power loss interrupted a batch that was never
      * acknowledged, or an acknowledged batch was damaged.
      */
     DOUBTFUL(1),
-    /** Something that it had acknowledged is missing. */
+    /** Something that the server had acknowledged is missing. */
     DAMAGED(2),
-    /** Its directory was just created; nobody knows yet whether this server had another one before. */
+    /** The directory was just created; nobody knows yet whether this server had another one before. */
     BLANK(3),
     /** The directory is an older copy of itself: intact, but without later votes and acknowledged entries. */
     RESTORED(4);

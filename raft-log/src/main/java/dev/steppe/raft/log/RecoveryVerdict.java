@@ -5,7 +5,7 @@ import dev.steppe.raft.storage.StorageDirectory;
 
 /** Result of opening a data directory. Nothing stays open unless the verdict has an {@link OpenLog}. */
 public sealed interface RecoveryVerdict {
-    /** Complete, together with the snapshot; or the directory was new. */
+    /** The log, together with the snapshot, is complete; or the directory was new. */
     record Clean(OpenLog open) implements RecoveryVerdict {}
 
     /**

@@ -10,15 +10,15 @@ import java.nio.ByteBuffer;
  * <p>A store writes and forces the first slot, then the second. So at most one of them is being changed at any time: if
  * it is torn, the other has either the previous state, which is still valid because the new one was not acknowledged,
  * or the same state; if one is damaged later, the other is intact. So a single bad slot never brings back an older
- * state. Alternating between the slots with one force each would: damage of the newest slot would look like a torn
- * write.
+ * state. Alternating between the slots, with one force each, could bring one back: damage of the newest slot would look
+ * like a torn write.
  *
  * <p>If a reader finds that the two differ, it rewrites both, the newest first.
  */
 final class SlotPair {
     static final int FILE_BYTES = 2 * Slot.PAGE_BYTES;
 
-    /** Replaces an offset. */
+    /** Stands in for an offset if no copy is damaged. */
     static final int NONE = -1;
 
     private final StorageFile file;
@@ -67,7 +67,7 @@ final class SlotPair {
         return true;
     }
 
-    /** Offset of the copy that was invalid while the other was valid; {@link #NONE} if both were. */
+    /** Offset of the copy that was invalid while the other was valid; {@link #NONE} if both were valid. */
     int damagedOffset() {
         return damagedOffset;
     }

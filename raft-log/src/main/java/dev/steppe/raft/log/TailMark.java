@@ -31,7 +31,7 @@ final class TailMark {
     private final Crc crc = new Crc();
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(40).order(ByteOrder.LITTLE_ENDIAN);
 
-    /** For the log of {@code identity}. */
+    /** Creates a tail mark for the log of {@code identity}. */
     TailMark(LogIdentity identity) {
         scratch.putLong(0, identity.clusterId());
         scratch.putInt(8, identity.memberId());

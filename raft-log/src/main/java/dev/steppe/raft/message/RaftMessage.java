@@ -91,7 +91,7 @@ public sealed interface RaftMessage {
             return offsetBytes + chunkBytes == totalBytes;
         }
 
-        /** The same with {@code newChunkBytes} of the chunk. */
+        /** Returns a copy of this request whose chunk is shortened to {@code newChunkBytes}. */
         public InstallSnapshotRequest shortened(int newChunkBytes) {
             return new InstallSnapshotRequest(
                     sender, snapshotIndex, snapshotTerm, totalBytes, offsetBytes, newChunkBytes);
@@ -119,7 +119,7 @@ public sealed interface RaftMessage {
      * @param hashKind how the state was hashed; values other than 0 are supported from build version 1 on
      */
     record HashReport(Sender sender, long index, long stateHash, long hashKind) implements ControlMessage {
-        /** A report of a state that was hashed in the first way. */
+        /** Creates a report whose hash is of kind 0. */
         public HashReport(Sender sender, long index, long stateHash) {
             this(sender, index, stateHash, 0);
         }
@@ -156,8 +156,9 @@ public sealed interface RaftMessage {
             implements ControlMessage {}
 
     /**
-     * From the leader of the term: the shortest election time-out that it has chosen, repeated from time to time. To
-     * the leader: the sender never uses a shorter one, so no lease may last longer.
+     * Reports an election time-out. The leader of the term sends the shortest time-out that it has chosen, and repeats
+     * the message from time to time. A follower sends its leader the shortest time-out that it ever uses, so that no
+     * lease lasts longer.
      *
      * @param electionMinNs above 0; the receiver applies its own bounds
      */

@@ -84,7 +84,10 @@ public final class RaftMessageDecoder {
     private int bytesOffset;
     private @Nullable RaftMessage message;
 
-    /** For the group {@code clusterId}, whose entry records have at least {@code entryHeaderBytes} bytes. */
+    /**
+     * Creates a decoder for the group {@code clusterId}, whose entry records have at least {@code entryHeaderBytes}
+     * bytes.
+     */
     public RaftMessageDecoder(long clusterId, int entryHeaderBytes) {
         this.clusterId = clusterId;
         this.entryHeaderBytes = entryHeaderBytes;

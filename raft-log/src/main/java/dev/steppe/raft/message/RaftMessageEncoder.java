@@ -57,14 +57,14 @@ public final class RaftMessageEncoder {
     private final ApplyLagEncoder applyLag = new ApplyLagEncoder();
     private final RemovalEncoder removal = new RemovalEncoder();
 
-    /** For the group {@code clusterId}. */
+    /** Creates an encoder for the group {@code clusterId}. */
     public RaftMessageEncoder(long clusterId) {
         this.clusterId = clusterId;
     }
 
     /**
-     * Writes {@code message} at {@code offset} and returns the number of bytes written. Of an append and a
-     * {@link InstallSnapshotRequest} only the head is written, with the total length: the caller must append exactly
+     * Writes {@code message} at {@code offset} and returns the number of bytes written. For an append or an
+     * {@link InstallSnapshotRequest}, only the head is written, with the total length: the caller must append exactly
      * {@link AppendRequest#entryBytes()} bytes of entry records, or {@link InstallSnapshotRequest#chunkBytes()} bytes
      * of the file.
      */

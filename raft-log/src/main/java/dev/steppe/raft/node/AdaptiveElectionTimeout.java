@@ -58,7 +58,7 @@ final class AdaptiveElectionTimeout {
 
     /**
      * A leader of {@code leaderTerm} requests a reply. Before the first reply, and then periodically, this member tells
-     * the leader for how long at least it will support no other candidate, because a reply may extend the leader's
+     * the leader the minimum time for which it will support no other candidate, because a reply may extend the leader's
      * lease.
      */
     void onLeaderRequest(int leaderId, long leaderTerm, RaftCore core, long nowNs) {
@@ -67,7 +67,8 @@ final class AdaptiveElectionTimeout {
         if (isNewTerm || isDue) {
             reportedTerm = leaderTerm;
             reportedNs = nowNs;
-            // Valid in every term. Must not wait until the present term is forced: the reply would overtake it.
+            // The report is valid in every term, so it names none. It must not wait until the present term is forced,
+            // because the reply would overtake it.
             ElectionTimeoutReport message = new ElectionTimeoutReport(
                     self.in(0, core), core.settings().times().electionMinNs());
             if (isNewTerm) {

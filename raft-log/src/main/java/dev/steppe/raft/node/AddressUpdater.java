@@ -22,7 +22,10 @@ final class AddressUpdater {
         this.memberLinks = memberLinks;
     }
 
-    /** The request for the core; null for none. The core may refuse it, and then it is repeated. */
+    /**
+     * Returns a membership change for the core that records a member's new address; null if there is none. If the core
+     * refuses the change, a later call repeats it.
+     */
     @Nullable
     RaftInput poll(RaftCore core, long nowNs) {
         if (core.leaderId() != CoreSettings.NOBODY || searchDueNs == Long.MIN_VALUE) {

@@ -160,7 +160,7 @@ final class ApplyAgent<R> implements WakeableAgent {
         return StateHashHistory.isMark(replica.appliedIndex()) || isImageDue();
     }
 
-    /** Committed entries come first, as their proposers are waiting. */
+    /** Applies uncommitted entries, but only after all committed ones, whose proposers are waiting. */
     private int applyUncommitted() {
         if (speculation.lastIndex() < targetIndex) {
             return 0;
@@ -182,7 +182,10 @@ final class ApplyAgent<R> implements WakeableAgent {
                 && speculation.committedBatchCount(targetIndex) == 0;
     }
 
-    /** A former leader may be isolated, and never learn what became of the rest of such a batch. */
+    /**
+     * On a former leader, gives up the proposals and reads that wait for a partly committed batch. The member may be
+     * isolated, and never learn what became of the rest of the batch.
+     */
     private void abandonPartialBatch() {
         if (isFollower && isInPartialBatch()) {
             pendingResults.abandonBehind(replica.appliedIndex());
@@ -247,7 +250,7 @@ final class ApplyAgent<R> implements WakeableAgent {
         }
     }
 
-    /** The state machine has thrown at the entry that was read last. */
+    /** Halts the server because the state machine has thrown at the entry that was read last. */
     private void halt(long index, Throwable thrown, String subject) {
         String place = directoryPlace.isEmpty() ? "DIR" : directoryPlace;
         String message = "the state machine cannot apply entry " + index + " of term " + entries.term() + ": " + thrown

@@ -179,7 +179,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
         parts.monitor().at(nowNs);
         parts.successorSelector().at(nowNs);
         if (nowNs >= core.nextDeadlineNs() && parts.successorSelector().defers(core)) {
-            // First, because every step of the core also checks the time.
+            // The election is deferred first, because every step of the core also checks the time.
             step(RaftInput.Signal.DEFER_ELECTION);
         }
         int workCount = parts.mailboxes().faults.drain(faultHandler, 1);
@@ -217,7 +217,10 @@ final class ConsensusAgent<R> implements WakeableAgent {
         return workCount;
     }
 
-    /** The heartbeats of such a leader send nothing, so they need not be on time, and do not keep its thread awake. */
+    /**
+     * Whether this member leads a group without other servers. Its heartbeats then send nothing, so they need not be on
+     * time, and do not keep its thread awake.
+     */
     private boolean leadsAlone() {
         return core.role() == Role.LEADER && core.membership().serverCount() == 1;
     }
@@ -433,7 +436,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
         if (truncationCount == core.truncationCount()) {
             messageOutbox.readable(first);
         }
-        // Before any new message is added: messages to one follower keep their order.
+        // Held messages are released before any new message is added: messages to one follower keep their order.
         messageOutbox.release(core);
         if (hasHardStateChanged) {
             step(new RaftInput.HardStateForced(hardStateSequence));

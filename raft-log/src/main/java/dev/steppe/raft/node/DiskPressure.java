@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiskPressure {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Between two log lines of the same kind. */
+    /** The shortest interval between two log lines of the same kind. */
     private static final long QUIET_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final StorageDirectory directory;
@@ -44,10 +44,10 @@ final class DiskPressure {
     private boolean isShort;
     private boolean isSnapshotRefused;
     private long refusedCount;
-    /** How much must be freed by an operator; 0 if nothing. */
+    /** The bytes that an operator must free; 0 if none. */
     private long missingBytes;
 
-    /** What the snapshot had written when it ran out of space; more than that is needed. */
+    /** The bytes that the snapshot had written when it ran out of space; it needs more than that. */
     private long refusedBytes;
 
     /** Last entry of the leader's snapshot for which a chunk did not fit on the disk; 0 if there is none. */
@@ -63,7 +63,7 @@ final class DiskPressure {
         this.watch = watch;
     }
 
-    /** Whether less is free than the log and the next snapshot need, as of the last check. */
+    /** Whether less space is free than the log and the next snapshot need, as of the last check. */
     boolean isShort() {
         return isShort;
     }
@@ -139,7 +139,9 @@ final class DiskPressure {
             return;
         }
         if (!isAnythingRefused() && capacity.logBytes() < expectedBytes()) {
-            return; // It would take more than it frees; worth it only when the log cannot continue otherwise.
+            // A snapshot would use more space than it frees; that is worthwhile only when the log cannot continue
+            // otherwise.
+            return;
         }
         long freeBytes = directory.freeBytes();
         if (freeBytes < expectedBytes() && capacity.hasSpare()) {
@@ -189,7 +191,10 @@ final class DiskPressure {
         refusedChunkIndex = 0;
     }
 
-    /** A snapshot would free nothing more of the log, since nothing was applied after the last one. */
+    /**
+     * Releases the reserve: a snapshot would free no more of the log, since nothing was applied after the last
+     * snapshot.
+     */
     void useless() {
         reserve(0);
     }

@@ -31,7 +31,7 @@ final class EntryValidator {
     private long handedIndex = -1;
     private int handedCrc;
 
-    /** For runs of up to {@code runMaxBytes} that continue the log read by {@code cursor}. */
+    /** Creates a validator for runs of up to {@code runMaxBytes} that continue the log read by {@code cursor}. */
     EntryValidator(long clusterId, EntryCursor cursor, int runMaxBytes) {
         chain = new EntryChain(clusterId);
         this.cursor = cursor;
@@ -91,7 +91,10 @@ final class EntryValidator {
         return findsCrc(request.prevIndex(), readableIndex);
     }
 
-    /** Whether a run, accepted by {@link #begins} and copied to {@code offset}, is what was once written there. */
+    /**
+     * Whether a run, accepted by {@link #begins} and copied to {@code offset}, still has the content that was written
+     * to the log.
+     */
     boolean isValid(AppendRequest request, DirectBuffer buffer, int offset) {
         inspect(buffer);
         return isWhole(request, offset) && isChained(request, offset, foundCrc);

@@ -110,7 +110,7 @@ final class IncarnationTracker {
         if (message.incarnation() >= directory.incarnation) {
             return false;
         }
-        // Names no term: the present one may not be forced yet.
+        // The message names no term, because the present term may not be forced yet.
         messageOutbox.send(new BootstrapReply(self.in(0, core), directory.id, directory.incarnation, 1, false), id);
         return true;
     }

@@ -40,7 +40,10 @@ final class LogAgent implements WakeableAgent {
     private final LogForcing forcing;
     private final MessageWriter toConsensus;
     private final ControlledMessageHandler handler = this::onMessage;
-    /** Log time: of the running leadership, or else of its last entry. */
+    /**
+     * The anchor of the log time: that of the running leadership, or else the time of the last entry when the
+     * leadership ended.
+     */
     private final Published<TimeAnchor> anchor = new Published<>(new TimeAnchor(0, 0, false));
 
     private long leaderTerm;
@@ -58,7 +61,7 @@ final class LogAgent implements WakeableAgent {
     /**
      * Log time as the leader computes it: the previous entry's value plus the time elapsed on its monotonic clock.
      *
-     * @param logTimeMs of the last entry before the leadership
+     * @param logTimeMs log time of the last entry before the leadership
      * @param atNs when the leadership began, in the node's monotonic time
      * @param isRunning false before and after a leadership
      */
@@ -82,7 +85,7 @@ final class LogAgent implements WakeableAgent {
         toConsensus = new MessageWriter(mailboxes.progress);
     }
 
-    /** Has {@code forceAgent} wait for the disk where that takes long; before the first duty cycle. */
+    /** Lets {@code forceAgent} perform the forces that take long. Must be called before the first duty cycle. */
     void delegateForcesTo(LogForcing.ForceAgent forceAgent) {
         forcing.delegateTo(forceAgent);
     }

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogForcing {
     /**
-     * For fewer bytes the two thread switches to the force agent and back cost more than they save: if it performed
-     * every force, a single request would take half as long again, and the throughput under load would fall.
+     * The smallest force, in bytes, that is delegated. Below it, the two thread switches to the force agent and back
+     * cost more than they save: if that agent performed every force, a single request would take half as long again,
+     * and the throughput under load would fall.
      */
     static final int DELEGATED_MIN_BYTES = 96 * 1024;
 
@@ -47,7 +48,7 @@ final class LogForcing {
         originNs = clock.nanoTime();
     }
 
-    /** Has {@code newForceAgent} wait for the disk where that takes long; before the first duty cycle. */
+    /** Lets {@code newForceAgent} perform the forces that take long. Must be called before the first duty cycle. */
     void delegateTo(ForceAgent newForceAgent) {
         forceAgent = newForceAgent;
     }

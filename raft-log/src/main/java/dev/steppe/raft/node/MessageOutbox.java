@@ -213,7 +213,10 @@ final class MessageOutbox {
         return isReadable && hardStateForced >= afterHardState && core.forcedIndex() >= afterForced;
     }
 
-    /** An append of an earlier leadership may name entries that have been truncated since. */
+    /**
+     * Whether this member still leads the term of {@code request}. An append of an earlier leadership may name entries
+     * that have been truncated since.
+     */
     private static boolean isOfThisLeadership(AppendRequest request, RaftCore core) {
         return core.role() == Role.LEADER && core.term() == request.term();
     }
@@ -355,9 +358,9 @@ final class MessageOutbox {
     }
 
     /**
-     * The entry dates from a time when this transport carried longer frames, or when no other member needed it. If it
-     * is committed, only a follower that lacks it must wait for a snapshot. If it is not, nothing after it can be
-     * committed while this member leads.
+     * Handles an entry that is too long for any frame. The entry dates from a time when this transport carried longer
+     * frames, or when no other member needed it. If it is committed, only a follower that lacks it must wait for a
+     * snapshot. If it is not, nothing after it can be committed while this member leads.
      */
     private void tooLong(AppendRequest request, int neededBytes, int frameMaxBytes) {
         long index = request.prevIndex() + 1;

@@ -212,7 +212,7 @@ public final class NodeMailboxes {
      */
     NodeMailboxes(int frameMaxBytes, int chunkFrameMaxBytes, int slotCount, FailStop failStop) {
         this.failStop = failStop;
-        // A message may take at most an eighth of its mailbox.
+        // A message may occupy at most an eighth of its mailbox.
         frames = new ByteMailbox(8 * frameMaxBytes, consensusSignal);
         chunks = new ByteMailbox(8 * chunkFrameMaxBytes, snapshotSignal);
         progress = new ByteMailbox(PROGRESS_BYTES, consensusSignal);

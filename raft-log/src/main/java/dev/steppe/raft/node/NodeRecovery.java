@@ -59,7 +59,9 @@ final class NodeRecovery {
         sizes = NodeSizes.of(config.limits());
     }
 
-    /** Reads everything, so it takes as long as the disk needs for that. */
+    /**
+     * Recovers the directory. Reads its snapshots and its whole log, and blocks for as long as the disk needs for that.
+     */
     static NodeRecovery open(RaftConfig config, StorageDirectory raw, NodeWorld world) throws OperatingFault {
         StorageDirectory directory = new LatchedDirectory(raw, FailStop.of(world.haltSwitch())::isStopped);
         SnapshotStore store = SnapshotStore.open(directory, config.clusterId());
@@ -114,9 +116,9 @@ final class NodeRecovery {
         StoredSnapshot snapshot = snapshot();
         LogPosition base = open.log().base();
         LogTerms terms = new LogTerms(sizes.strideBytes(), base.index(), base.term());
-        // The membership before the snapshot is never needed; after it, the entries of the log contain it. If they
-        // were lost, the membership that they contained last is worth more than the snapshot's: it shows whom to
-        // dial.
+        // The membership before the snapshot is never needed; after it, the entries of the log contain it. If they were
+        // lost, the last membership that they contained is preferred to the snapshot's, because it shows which members
+        // to dial.
         boolean isFirst = base.index() == 0 || !damage.isEmpty();
         Membership atBase = isFirst || snapshot == null ? first : snapshot.membership();
         MembershipHistory history = new MembershipHistory(base.index(), atBase);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     directory. A {@link FailStop} stops the node together with everything else that uses the same one
  * @param transports creates the node's own transport, once its incarnation is known; the node closes it. Null for a
  *     permanently single voter: it does not listen, and no server can join it
- * @param entries told how far entries have progressed
+ * @param entries is notified of how far entries have progressed
  * @param wallClock used to detect that the machine was suspended, when {@code clock} may have stood still; null if
  *     there is none
  */
@@ -58,7 +58,10 @@ public record NodeWorld(
         this(clock, entropy, haltSwitch, transports, EntryWatch.NONE);
     }
 
-    /** The same environment with a switch that makes the node fail-stop, and a clock that never goes backwards. */
+    /**
+     * Returns a copy of this environment with a switch that makes the node fail-stop, and a clock that never goes
+     * backwards.
+     */
     NodeWorld guarded() {
         return new NodeWorld(SteadyClock.of(clock), entropy, FailStop.of(haltSwitch), transports, entries, wallClock);
     }

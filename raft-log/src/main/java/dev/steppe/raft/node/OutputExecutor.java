@@ -39,7 +39,7 @@ final class OutputExecutor {
 
     /**
      * Whether the log's mailbox is sure to accept a message of {@code length} bytes and still has capacity for every
-     * message of numbers.
+     * control message, which consists of numbers only.
      */
     boolean hasSpaceInLog(int length) {
         return hasSpaceInPresentLog(length) || (mailboxes.log.grow() && hasSpaceInPresentLog(length));

@@ -111,7 +111,7 @@ final class PeerDialer {
 
     /**
      * {@code inForce} with the new address of a member that was reached there; null if there is no such member.
-     * Returned again until it is in force. Free unless {@link #changed} was called.
+     * Returned again until it is in force. Costs nothing unless {@link #changed} was called.
      */
     @Nullable
     Membership moved(Membership inForce) {
@@ -142,7 +142,10 @@ final class PeerDialer {
         return null;
     }
 
-    /** A log that began without a network has no port for this member, and no other member to report one. */
+    /**
+     * {@code inForce} with this member's configured address, if it has no port for this member; otherwise null. A log
+     * that began without a network has no such port, and no other member that could report one.
+     */
     private @Nullable Membership withOwnAddress(Membership inForce) {
         Membership.Server known = inForce.find(memberId);
         for (Member member : configured) {
@@ -178,7 +181,7 @@ final class PeerDialer {
             int port = colon < 0 ? 0 : Integer.parseInt(address, colon + 1, address.length(), 10);
             return inForce.moved(id, host, port);
         } catch (IllegalArgumentException noAddress) {
-            return null; // It is reached there already, and no other member needs the address.
+            return null; // The member is already reached at that address, and no other member needs the address.
         }
     }
 

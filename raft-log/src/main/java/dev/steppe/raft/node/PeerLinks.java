@@ -51,7 +51,7 @@ final class PeerLinks implements LinkListener, AutoCloseable {
     private final PeerDialer dialer;
     private volatile boolean mayHaveUnknownServers = true;
     private volatile boolean hasLostLink;
-    /** By member; the transport's thread only. */
+    /** Whether a bad frame has been logged, by member id. Used only by the transport's thread. */
     private final boolean[] areBadFramesLogged = new boolean[NodeMailboxes.MEMBER_ID_MAX + 1];
 
     /** The directory of this member, how often it was opened, and the state level that its build supports. */
@@ -128,8 +128,9 @@ final class PeerLinks implements LinkListener, AutoCloseable {
     }
 
     /**
-     * A member that catches up passes through old memberships. In one that lacks the leader, it closes its link and
-     * stops dialling, and would never get the entry that adds the leader. Consensus agent.
+     * Lets a leader dial members that have lost their link and still lack the latest membership. A member that catches
+     * up passes through old memberships. In a membership that lacks the leader, it closes its link and stops dialling,
+     * and would never get the entry that adds the leader. Called by the consensus agent.
      */
     void reconnect(RaftCore core) {
         if (!hasLostLink) {
@@ -152,7 +153,10 @@ final class PeerLinks implements LinkListener, AutoCloseable {
         return link != null && server.admits(link.peer().directoryId());
     }
 
-    /** An address that can never be dialled is a fault, unless another address is known. */
+    /**
+     * Dials the members with higher ids whose configured address is also their address in the membership. No other
+     * address is known for them, so an address that can never be dialled is a fault.
+     */
     private void dialConfigured(RaftConfig config, Membership inForce) throws OperatingFault {
         for (Member member : config.members()) {
             Membership.Server server = inForce.find(member.id());
@@ -378,7 +382,7 @@ final class PeerLinks implements LinkListener, AutoCloseable {
         noteRefusal(address, new NodeMailboxes.Refusal(false, message));
     }
 
-    /** The transport dials again; meanwhile the status shows why a member is missing. */
+    /** Records why dialling failed. The transport dials again; meanwhile the status shows why a member is missing. */
     private void noteRefusal(String address, NodeMailboxes.Refusal refusal) {
         for (Membership.Server server : membership.servers()) {
             if (server.address().equals(address)) {

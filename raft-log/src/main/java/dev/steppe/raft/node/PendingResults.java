@@ -61,7 +61,7 @@ final class PendingResults<R> {
         }
     }
 
-    /** No proposals at first; at most {@code batchCount} entries are applied between two deliveries. */
+    /** Creates an empty list of proposals; at most {@code batchCount} entries are applied between two deliveries. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // A generic array cannot be created otherwise.
     PendingResults(ProposalQueue<R> queue, int batchCount, FailStop failStop) {
         this.queue = queue;

@@ -95,7 +95,10 @@ final class ProgressMonitor {
         isRemovalReported = newIsReported;
     }
 
-    /** A leader sees its own removal in the log. A server that was disconnected meanwhile has to be told. */
+    /**
+     * Whether the log shows that this member was removed. A leader sees its own removal in the log. A server that was
+     * disconnected meanwhile has to be told.
+     */
     private boolean hasLeft(RaftCore core) {
         long directoryId = core.settings().directoryId();
         boolean belongs = core.membership().admits(memberId, directoryId);
@@ -167,7 +170,7 @@ final class ProgressMonitor {
             System.arraycopy(seenNs, first, seenNs, 0, count);
         }
 
-        /** Merges pairs of memberLinks; each keeps the earlier time. */
+        /** Halves the list by merging neighbouring pairs; each pair keeps the later index and the earlier time. */
         private void thin() {
             count = MAX_COUNT / 2;
             for (int i = 0; i < count; i++) {

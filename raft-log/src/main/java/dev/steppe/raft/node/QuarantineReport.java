@@ -15,7 +15,9 @@ final class QuarantineReport {
     private final MemberEvents events;
     private Quarantine reported = Quarantine.NONE;
 
-    /** For a member whose directory is found at {@code place}; if that is empty, nothing is logged. */
+    /**
+     * Creates the report for a member whose directory is found at {@code place}; if that is empty, nothing is logged.
+     */
     QuarantineReport(int memberId, String place, MemberEvents notes) {
         this.memberId = memberId;
         this.place = place;

@@ -557,7 +557,7 @@ public final class RaftNode<R> implements RaftServer<R> {
         }
     }
 
-    /** Whether another voter is connected, and a majority if this member is counted. */
+    /** Whether another voter is connected, and the connected voters together with this member are a majority. */
     private boolean hasConnectedSuccessor() {
         Membership membership = publisher.status().group().membership();
         int otherCount = 0;
@@ -614,7 +614,7 @@ public final class RaftNode<R> implements RaftServer<R> {
             apply.close();
             snapshots.close();
         } finally {
-            log.close(); // Also releases the directory, whatever a fault has left unfinished.
+            log.close(); // Closing the log also releases the directory, whatever a fault has left unfinished.
         }
         requestQueues.proposals().abandonAll("this member was closed before the outcome was known");
         requestQueues.reads().refuseAll("this member was closed");

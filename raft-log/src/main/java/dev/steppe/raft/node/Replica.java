@@ -211,7 +211,7 @@ final class Replica<R> {
     }
 
     /**
-     * The same.
+     * Replaces the whole state by a snapshot, and closes its reader.
      *
      * @param isHashedOtherwise the snapshot was taken with another way of hashing, although the state machine declares
      *     the same version of the hash

@@ -43,7 +43,8 @@ final class RoleChanges {
     }
 
     /**
-     * Sends the changes that fit into the mailbox; true if all were sent. Before that, no proposal may be announced.
+     * Sends the changes that fit into the mailbox; true if all were sent. No proposal may be announced until all were
+     * sent.
      */
     boolean hasSentAll() {
         if (isAbandonDue) {

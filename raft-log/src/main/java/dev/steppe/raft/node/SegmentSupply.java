@@ -75,7 +75,10 @@ final class SegmentSupply {
         return waitingBytes != NONE;
     }
 
-    /** A prepared segment may be too short: it was created under other limits, or another member has higher ones. */
+    /**
+     * Whether the log needs another segment. A prepared segment may be too short: it was created under other limits, or
+     * another member has higher limits.
+     */
     private boolean lacksSegment() {
         return !log.isNextPrepared() || isAwaited();
     }
@@ -86,7 +89,10 @@ final class SegmentSupply {
         isReportDue |= unreportedBytes >= log.segmentBytes() / CHECKS_PER_SEGMENT;
     }
 
-    /** The beginning of the log was deleted: its blocks are free for the next segment, and surplus files go. */
+    /**
+     * The beginning of the log was deleted: its blocks are free for the next segment, and surplus files are to be
+     * removed.
+     */
     void prefixWent() {
         retryNs = clock.nanoTime();
         isSurplusDue = true;

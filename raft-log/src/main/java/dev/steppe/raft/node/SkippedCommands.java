@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The commands that an operator has this member skip, and those that were skipped in the present state. The latter are
- * part of the state: members that skipped different commands have different hashes. Owned by the apply agent.
+ * The commands that an operator has this member skip, and the commands that were skipped in the present state. The
+ * latter are part of the state: members that skipped different commands have different hashes. Owned by the apply
+ * agent.
  */
 final class SkippedCommands {
     private final List<SkippedEntry> wanted;

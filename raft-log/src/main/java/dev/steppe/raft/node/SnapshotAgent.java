@@ -111,7 +111,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         reportedIndex = newest == null ? 0 : newest.position().index();
     }
 
-    /** Where a log continues that begins after {@code position}. */
+    /** The log position of a snapshot's last entry, after which the log continues. */
     public static LogPosition logPosition(SnapshotPosition position) {
         return new LogPosition(position.index(), position.term(), position.chainCrc(), position.logTimeMs());
     }
@@ -151,7 +151,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
 
     private void checkPresence() throws OperatingFault {
         if (++cycleCount % CYCLES_PER_CLOCK != 0) {
-            return; // Where one thread runs all agents, even a reading of the clock costs the others.
+            return; // Where one thread runs all agents, even a reading of the clock delays the other agents.
         }
         long nowNs = watch.clock().nanoTime();
         if (nowNs - presenceNs >= PRESENCE_NS) {
@@ -186,7 +186,9 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         return mailboxes.snapshotSignal;
     }
 
-    /** Its timers count in seconds. */
+    /**
+     * Dormant unless events wait to be sent: the timers of this agent count in seconds, so a long sleep does no harm.
+     */
     @Override
     public boolean isDormant() {
         cycleCount = CYCLES_PER_CLOCK - 1; // The thread is about to sleep, so the next duty cycle reads the clock.
@@ -200,7 +202,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
 
     private void begin(CapturedImage captured) {
         if (pressure.isShort() && store.isVerified(captured.header().position())) {
-            pressure.useless(); // Nothing was applied since the last one.
+            pressure.useless(); // Nothing was applied since the last snapshot.
             return;
         }
         try {
@@ -269,7 +271,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
                 pressure.storedChunk();
                 reportStored(chunk.index(), receiver.nextOffsetBytes(chunk));
             }
-            case NO_SPACE -> { // The leader would send the chunk again at once.
+            case NO_SPACE -> { // The reply is delayed, because the leader would send the chunk again at once.
                 if (pressure.refusedChunk(chunk.index())) {
                     String reason = "the disk had no space for the data of the leader, after the first "
                             + chunk.offsetBytes() + " of " + chunk.totalBytes() + " bytes";
@@ -330,7 +332,10 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         return 1;
     }
 
-    /** The core learns of it once the store has verified it as well: then the state can be restored from it. */
+    /**
+     * Remembers a received snapshot. The core learns of the snapshot only once the store has verified it as well: then
+     * the state can be restored from it.
+     */
     private void await(@Nullable SnapshotHeader header) {
         awaited = header;
     }
@@ -355,7 +360,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         }
         SnapshotHeader expected = awaited;
         if (expected != null && !store.isVerified(expected.position())) {
-            // It was whole when it was received and cannot be read now: it must be sent again.
+            // The snapshot was whole when it was received and cannot be read now: it must be sent again.
             awaited = null;
             receiver.discardReceived();
             reportFailure(expected.position().index(), "it was received whole and cannot be read any more", false);
@@ -384,7 +389,10 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         removeOld();
     }
 
-    /** First deletes what the newest snapshot covers; only if nothing is left to delete, a new one is taken. */
+    /**
+     * Frees disk space. First deletes the files and entries that the newest snapshot covers; requests a new snapshot
+     * only if nothing is left to delete.
+     */
     private int makeSpace() throws OperatingFault {
         if (!pressure.hasCheckedDisk()) {
             return 0;
@@ -400,7 +408,10 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         return 1;
     }
 
-    /** A file that is being sent stays open until the transfer ends. False if there was nothing to remove. */
+    /**
+     * Removes obsolete snapshots, and reports how much of the log may be deleted. A file that is being sent stays open
+     * until the transfer ends. False if there was nothing to remove.
+     */
     private boolean removeOld() throws OperatingFault {
         long prefixIndex = store.prefixEndIndex();
         boolean isAnyGone = false;
@@ -491,7 +502,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         return membership;
     }
 
-    /** The consensus agent may be busy; events keep their order. */
+    /** Queues an event for the consensus agent, which may be busy; events keep their order. */
     private void report(SnapshotEvent event) {
         pendingEvents.addLast(event);
         sendPending();

@@ -19,7 +19,7 @@ sealed interface SnapshotEvent {
 
     /** Whether the disk is short of space, and how many snapshots ran out of space since this member started. */
     public record Space(boolean isShort, long refusedCount, long missingBytes) implements SnapshotEvent {
-        /** For a member that can free enough space by itself. */
+        /** Creates the event for a member that can free enough space by itself. */
         public Space(boolean isShort, long refusedCount) {
             this(isShort, refusedCount, 0);
         }

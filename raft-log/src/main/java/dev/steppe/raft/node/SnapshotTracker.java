@@ -123,7 +123,10 @@ final class SnapshotTracker {
         return List.copyOf(indexes);
     }
 
-    /** Deletes what is neither kept for slow followers nor pinned for learners and for receivers of a snapshot. */
+    /**
+     * Deletes the entries at the beginning of the log that are neither kept for slow followers nor pinned for learners
+     * and for receivers of a snapshot.
+     */
     void dropPrefix(RaftCore core, OutputExecutor executor) {
         LogTerms terms = core.logTerms();
         long freeIndex = Math.min(prefixIndex, terms.lastIndex());
@@ -153,8 +156,8 @@ final class SnapshotTracker {
     }
 
     /**
-     * Up to where the log may be deleted while a member receives a snapshot; no limit if it does not, or if too much
-     * would be kept.
+     * The index up to which the log may be deleted while a member is restored from a snapshot. There is no limit if the
+     * member is not being restored, or if too much of the log would have to be kept.
      */
     private long restoringIndex(RaftCore core, int memberId) {
         long snapshotBytes = core.restoringBytesOf(memberId);

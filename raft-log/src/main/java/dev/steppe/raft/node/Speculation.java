@@ -6,20 +6,20 @@ import dev.steppe.raft.core.StateHashHistory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries behind the {@link Replica} that a {@link SpeculativeStateMachine} has applied before their commit. They
- * are plain commands of one term, in which this member led; any other entry waits for its commit, so sessions and
- * membership are never rolled back. The end of a leadership changes nothing here: the next leader mostly commits these
- * entries. Owned by the apply agent; stays empty for any other state machine.
+ * The entries after the applied index of the {@link Replica} that a {@link SpeculativeStateMachine} has applied before
+ * their commit. They are plain commands of one term, in which this member led; any other entry waits for its commit, so
+ * sessions and membership are never rolled back. The end of a leadership changes nothing here: the next leader mostly
+ * commits these entries. Owned by the apply agent; stays empty for any other state machine.
  */
 final class Speculation<R> {
-    /** Further entries wait for commits. A power of two. */
+    /** The most entries that are applied before their commit; further entries wait for commits. A power of two. */
     static final int ENTRIES_MAX = 1 << 10;
 
     private final Replica<R> replica;
     private final CheckedEntries entries;
     private final UncommittedTail tail;
     private final @Nullable SpeculativeStateMachine<R> machine;
-    /** By index; filled on demand. */
+    /** The applied entries, by index modulo the length; filled on demand. */
     private final @Nullable Entry<R>[] ring;
 
     private int entryCount;
@@ -36,7 +36,7 @@ final class Speculation<R> {
         @Nullable
         R result;
 
-        /** The entries of the batch that begins here. */
+        /** The number of entries in the batch that begins with this entry. */
         private int batchCount;
     }
 
@@ -61,7 +61,7 @@ final class Speculation<R> {
         return entryCount == 0;
     }
 
-    /** Whether the state machine threw at the entry behind {@link #lastIndex}. */
+    /** Whether the state machine threw at the entry after {@link #lastIndex}. */
     boolean hasCommandFailed() {
         return hasCommandFailed;
     }
@@ -104,7 +104,10 @@ final class Speculation<R> {
         return appliedCount;
     }
 
-    /** A damaged entry is left alone here, and stops the server once it is committed. */
+    /**
+     * Reads the next entry; false unless it may be applied before its commit. A damaged entry is left alone here, and
+     * stops the server once it is committed.
+     */
     private boolean hasReadNext() {
         long index = lastIndex() + 1;
         if (replica.maySkip(index) || !tail.tryBeginRead(index)) {
@@ -148,7 +151,7 @@ final class Speculation<R> {
         }
     }
 
-    /** The number of entries in the oldest batch; 0 if there is none, or it ends behind {@code commitIndex}. */
+    /** The number of entries in the oldest batch; 0 if there is none, or it ends after {@code commitIndex}. */
     int committedBatchCount(long commitIndex) {
         int batchCount = isEmpty() ? 0 : at(replica.appliedIndex() + 1).batchCount;
         return replica.appliedIndex() + batchCount <= commitIndex ? batchCount : 0;

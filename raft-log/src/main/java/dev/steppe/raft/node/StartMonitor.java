@@ -62,7 +62,7 @@ final class StartMonitor {
             return new Awaited(id, voter.address(), reason, message);
         }
         silentSinceNs[id] = silentSinceNs[id] == UNKNOWN ? nowNs : silentSinceNs[id];
-        // It would have answered within a heartbeat: a member ignores every directory but the one that it knows.
+        // The voter would have answered within a heartbeat: a member ignores every directory but the one that it knows.
         boolean isStranger = nowNs - silentSinceNs[id] > 2 * core.electionMinNs();
         if (haveBegun[id] || isStranger) {
             int ownId = core.settings().memberId();

@@ -59,7 +59,7 @@ final class StateHashChecker {
         }
     }
 
-    /** For a member whose state machine computes hashes by {@code kind}. */
+    /** Creates the checker of a member whose state machine computes hashes by {@code kind}. */
     StateHashChecker(Self self, MessageOutbox outbox, HashKind kind) {
         this.self = self;
         this.messageOutbox = outbox;
@@ -93,7 +93,7 @@ final class StateHashChecker {
         hasSkipped = newHasSkipped;
     }
 
-    /** Has the states compared at rest, if there is reason to. */
+    /** Starts a comparison of the states at rest, if commands were skipped or a report has shown a difference. */
     void poll(RaftCore core, long nowNs) {
         boolean isDue = (hasSkipped || isAtRestWanted) && nowNs - reportedNs >= AT_REST_EVERY_NS;
         if (!isDue || !core.isHardStateForced()) {
@@ -149,7 +149,10 @@ final class StateHashChecker {
         return compare(report, core);
     }
 
-    /** An older build computes hashes as this one does if this one uses the first version, as far as can be told. */
+    /**
+     * The kind of the hash in {@code report}. An older build does not report it; as far as can be told, such a build
+     * hashes as this one does if this one uses hash version 0.
+     */
     private long kindOf(HashReport report) {
         int peerVersion = messageOutbox.peerVersion(report.fromMember());
         boolean isOther = report.fromMember() != self.memberId();

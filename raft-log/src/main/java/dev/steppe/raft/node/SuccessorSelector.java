@@ -30,7 +30,9 @@ final class SuccessorSelector {
 
     private static final int LAG_SINCE_VERSION = 1;
     private static final long LAG_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    /** How long such a report is valid, in addition to the heartbeats that trigger the next. */
+    /**
+     * How long a member's report of its apply lag is valid, in addition to the heartbeats that trigger the next report.
+     */
     private static final long LAG_HOLDS_NS = 4 * LAG_EVERY_NS;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -53,7 +55,7 @@ final class SuccessorSelector {
     private long deferredNs = NEVER;
     private int deferralCount;
 
-    /** For a member whose state machine starts after {@code restoredIndex}. */
+    /** Creates the selector of a member whose state machine starts after {@code restoredIndex}. */
     SuccessorSelector(StateHashChecker.Self self, NodeMailboxes mailboxes, MessageOutbox outbox, long restoredIndex) {
         this.self = self;
         this.mailboxes = mailboxes;
@@ -134,8 +136,8 @@ final class SuccessorSelector {
     }
 
     /**
-     * The voter that has forced most of this leader's log, of those whose state machine is not far behind; among equals
-     * the smallest id. {@link #NOBODY} if there is none, or if too few voters answer to elect it.
+     * Among the voters whose state machine is not far behind, the voter that has forced most of this leader's log; the
+     * smallest id breaks a tie. {@link #NOBODY} if there is none, or if too few voters answer to elect it.
      */
     int successor(RaftCore core) {
         Membership membership = core.membership();

@@ -20,7 +20,7 @@ final class UncommittedTail {
         this.readerSignal = readerSignal;
     }
 
-    /** The apply agent wants to be woken for new entries; before the agents run. */
+    /** Makes {@link #extendTo} publish new entries and wake the apply agent. Must be called before the agents run. */
     void subscribe() {
         hasReader = true;
     }

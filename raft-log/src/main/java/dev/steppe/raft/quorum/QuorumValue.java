@@ -8,7 +8,7 @@ public final class QuorumValue {
     private final long[] scratch;
     private int voterCount;
 
-    /** For at most {@code voterCount} voters. */
+    /** Creates the scratch space for at most {@code voterCount} voters. */
     public QuorumValue(int voterCount) {
         scratch = new long[voterCount];
         this.voterCount = voterCount;

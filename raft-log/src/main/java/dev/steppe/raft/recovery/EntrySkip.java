@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a member skip one command that the state machine cannot apply, so that every member stops at it. The entry
- * stays in the log. The same must be done on every member: the members compare their states, and one that has applied
- * what a majority skipped stops, and the other way round.
+ * stays in the log. The same must be done on every member: the members compare their states, and a member stops if it
+ * has applied a command that a majority skipped, or skipped a command that a majority applied.
  */
 public final class EntrySkip {
     private EntrySkip() {}

@@ -132,7 +132,10 @@ public final class LogBackup {
                 "nobody can say whose directory this is: name the data directory of a server that has been started");
     }
 
-    /** Null if anything was missing, perhaps because the server has removed it meanwhile. */
+    /**
+     * Makes one attempt at the backup. Returns null if anything was missing, perhaps because the server has removed it
+     * meanwhile.
+     */
     private @Nullable BackupVerdict attempt() throws OperatingFault {
         NewDirectory.Start initial;
         LogIdentity identity;

@@ -40,7 +40,7 @@ final class NewDirectory {
     private final UnnamedDirectory directory;
     private final LogIdentity identity;
     private final Start start;
-    /** Replaces all earlier memberships; null if those are kept. */
+    /** The membership that replaces all earlier memberships; null if they are kept. */
     private final @Nullable UnsafeBuffer membership;
 
     private NewDirectory(
@@ -54,7 +54,7 @@ final class NewDirectory {
     /** Initial hard state and identity of the new directory; {@code incarnation} is the last one used. */
     record Start(long directoryId, long incarnation, long term, int votedFor, QuarantineReason quarantineReason) {}
 
-    /** For a new group that has just elected its only member in {@code newTerm}. */
+    /** Prepares the directory of a new group that has just elected its only member in {@code newTerm}. */
     static NewDirectory ofGroup(
             StorageDirectory directory, NewGroup wanted, ForceNewClusterVerdict.Rescued rescued, long newTerm) {
         int memberId = rescued.memberId();
@@ -67,7 +67,7 @@ final class NewDirectory {
         return new NewDirectory(directory, new LogIdentity(wanted.clusterId(), memberId), start, membership);
     }
 
-    /** For the same member of the same group. */
+    /** Prepares the directory of a backup, which belongs to the same member of the same group. */
     static NewDirectory ofBackup(StorageDirectory directory, LogIdentity identity, Start start) {
         return new NewDirectory(directory, identity, start, null);
     }

@@ -8,7 +8,7 @@ package dev.steppe.raft.recovery;
  * @param port 0 to 65,535
  * @param askedBy name for the record; characters other than printable ASCII are written as {@code ?}
  * @param askedAtMs time of the request in milliseconds since 1970 UTC; only for the record
- * @param memberId of its only member; 0 keeps the id of the old directory
+ * @param memberId id of its only member; 0 keeps the id of the old directory
  */
 public record NewGroup(long clusterId, String host, int port, String askedBy, long askedAtMs, int memberId) {
     private static final int NAME_CHARS_MAX = 200;

@@ -36,7 +36,10 @@ public final class RecoveredClusterId {
         return clusterId & ((1L << LINEAGE_BITS) - 1);
     }
 
-    /** Grows with the time of the recovery; meaningless for an id that this class has not made. */
+    /**
+     * The high 40 bits of an id. They grow with the time of the recovery; meaningless for an id that this class has not
+     * made.
+     */
     public static long generation(long clusterId) {
         return clusterId >>> LINEAGE_BITS;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only one snapshot is received at a time. A newer one of the same leader replaces it, as does any snapshot of a
  * newer leader, which may not have the old one. Lost connections and senders do no harm: the next matching chunk
  * continues the transfer. All senders have the same bytes for the same last entry; if they did not, the checksums would
- * reject the mixed file and the transfer would start again. After a restart of this server, the transfer resumes behind
+ * reject the mixed file and the transfer would start again. After a restart of this server, the transfer resumes after
  * the valid part of the file.
  */
 public final class IncomingSnapshot implements AutoCloseable {
@@ -50,7 +50,10 @@ public final class IncomingSnapshot implements AutoCloseable {
         this.forceEveryBytes = forceEveryBytes;
     }
 
-    /** The offset that is needed next of the snapshot of {@code chunk}; 0 if that snapshot is not being received. */
+    /**
+     * The next offset that is needed in the snapshot to which {@code chunk} belongs; 0 if that snapshot is not being
+     * received.
+     */
     public long nextOffsetBytes(Chunk chunk) {
         return file != null && examination == null && chunk.isOfSameFileAs(begun) ? file.lengthBytes() : 0;
     }

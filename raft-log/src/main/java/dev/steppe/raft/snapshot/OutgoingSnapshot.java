@@ -36,7 +36,7 @@ public final class OutgoingSnapshot implements AutoCloseable {
 
     /**
      * Fills {@code target}, a direct buffer, from its position towards its limit with the bytes at {@code offsetBytes};
-     * afterwards its position is behind the last byte. Allocates nothing.
+     * afterwards its position is after the last byte. Allocates nothing.
      *
      * @param offsetBytes as requested by a peer; any value
      * @return number of bytes; fewer than requested only at the end of the file, 0 exactly at its end;

@@ -23,7 +23,7 @@ public final class SnapshotHeader {
     private final StateOrigin origin;
 
     /**
-     * With an origin that every release supports.
+     * Creates a header with an origin that every release supports.
      *
      * @param stateHash hash of the state at {@code position}
      * @param membership the encoded membership in force there; at most {@link #MEMBERSHIP_MAX_BYTES}; copied
@@ -34,7 +34,7 @@ public final class SnapshotHeader {
         this(clusterId, position, stateHash, membership, sessions, StateOrigin.DEFAULT);
     }
 
-    /** With the given {@code origin}. */
+    /** Creates a header with the given {@code origin}. */
     public SnapshotHeader(
             long clusterId,
             SnapshotPosition position,

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Keeps the two newest valid snapshots, or only the newest if disk space is short. A snapshot that was written or
  * received counts as valid only after the whole file was read back; until then neither older snapshots nor the log
  * before it are removed. So after a crash at any point, and after damage to any one file, there is a snapshot with the
- * whole log behind it. An invalid file stays until there are two newer valid ones, for diagnosis; nothing depends on
- * it.
+ * whole log after it. An invalid file stays until there are two newer valid ones, for diagnosis; nothing depends on it.
  *
  * <p>Older files, valid or not, are deleted oldest first, with a sync of the folder after each. A leader also keeps a
  * snapshot that it is sending, in ranges that are independent of its chunks.
@@ -24,7 +23,7 @@ public final class SnapshotStore {
 
     private final StorageDirectory directory;
     private final long clusterId;
-    /** Ascending by index and term. */
+    /** The snapshot files, ascending by index and term. */
     private final List<Item> items = new ArrayList<>();
 
     private int keptCount = KEPT_COUNT;
@@ -117,7 +116,7 @@ public final class SnapshotStore {
 
     /**
      * The log may be truncated up to this index: that of the older of two valid snapshots, so that after the loss of
-     * either file the other still has the whole log behind it. 0 with fewer than two. If only the newest is kept, its
+     * either file the other still has the whole log after it. 0 with fewer than two. If only the newest is kept, its
      * index.
      */
     public long prefixEndIndex() {

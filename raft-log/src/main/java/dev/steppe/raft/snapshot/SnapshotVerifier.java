@@ -11,7 +11,7 @@ final class SnapshotVerifier implements AutoCloseable {
     private boolean isEnded;
     private @Nullable String readFault;
 
-    /** For {@code file}, which {@link #close} closes. */
+    /** Creates a verifier for {@code file}, which {@link #close} closes. */
     SnapshotVerifier(SequentialFile file, long clusterId) {
         this.file = file;
         cursor = new ChunkCursor(file, clusterId);

@@ -62,7 +62,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
     /**
      * Runs the next piece: at most one write by the image, one force, or the publication. Never returns REFUSED. Not
-     * called again after a result other than GOES_ON.
+     * called again after a result other than IN_PROGRESS.
      *
      * @throws OperatingFault if the disk fails; close the writer
      */

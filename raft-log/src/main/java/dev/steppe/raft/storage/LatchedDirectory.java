@@ -25,13 +25,16 @@ public final class LatchedDirectory implements StorageDirectory {
         this(directory, () -> false);
     }
 
-    /** The same for a server that may stop for other reasons; {@code isServerStopped} is checked before each write. */
+    /**
+     * Guards {@code directory} for a server that may stop for other reasons; {@code isServerStopped} is checked before
+     * each write.
+     */
     public LatchedDirectory(StorageDirectory directory, BooleanSupplier isServerStopped) {
         this.directory = directory;
         this.isServerStopped = isServerStopped;
     }
 
-    /** {@code directory} itself if it is guarded already. */
+    /** Wraps {@code directory} in a guard; returns {@code directory} itself if it is guarded already. */
     public static LatchedDirectory of(StorageDirectory directory) {
         return directory instanceof LatchedDirectory guarded ? guarded : new LatchedDirectory(directory);
     }

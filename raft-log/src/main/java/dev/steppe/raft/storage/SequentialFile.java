@@ -19,8 +19,8 @@ public interface SequentialFile extends AutoCloseable {
 
     /**
      * Appends {@code source} from its position to its limit; it must be a direct buffer. Afterwards its position is at
-     * its limit, or unchanged if there was no space. Not durable before {@link #force()}. Allocates nothing. After
-     * {@link #publish()} a broken invariant.
+     * its limit, or unchanged if there was no space. Not durable before {@link #force()}. Allocates nothing. A call
+     * after {@link #publish()} is a broken invariant.
      */
     FileVerdict append(ByteBuffer source) throws OperatingFault;
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One frame under way; taken from and returned to a pool, so that a warm network allocates nothing. */
 final class Frame {
-    /** By time of arrival, then in the order of sending. */
+    /** Orders frames by time of arrival, then in the order of sending. */
     static final Comparator<Frame> ORDER = Frame::compare;
 
     final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();

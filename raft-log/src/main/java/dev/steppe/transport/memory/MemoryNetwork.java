@@ -71,7 +71,7 @@ public final class MemoryNetwork {
         return join(self, BuildVersions.VERSION);
     }
 
-    /** The same for a party whose build supports message versions up to {@code newestVersion}. */
+    /** Creates a transport for a party whose build supports message versions up to {@code newestVersion}. */
     public Transport join(PeerIdentity self, int newestVersion) {
         guard.check();
         return new MemoryTransport(this, self, newestVersion);

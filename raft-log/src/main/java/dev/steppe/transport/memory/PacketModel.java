@@ -38,9 +38,9 @@ public final class PacketModel {
     /**
      * The fault rates of one direction between two members.
      *
-     * @param lossPermille of packets that never arrive
-     * @param copyPermille of packets that arrive a second time, later
-     * @param replayPermille of packets that trigger the replay of an old one of the same direction
+     * @param lossPermille share of packets that never arrive
+     * @param copyPermille share of packets that arrive a second time, later
+     * @param replayPermille share of packets that trigger the replay of an old one of the same direction
      * @param delayMinNs shortest delay
      * @param delayMeanNs mean of the additional delay; a few packets take ten times as long
      * @param keepsOrder whether a packet never overtakes an earlier one, as on a connection; copies and replays do
@@ -134,7 +134,7 @@ public final class PacketModel {
         return clock.nanoTime();
     }
 
-    /** Decides about one packet and enqueues what arrives of it at {@code receiver}. */
+    /** Draws the faults of one packet, and enqueues the copies that will arrive at {@code receiver}. */
     void send(MemoryLink receiver, DirectBuffer buffer, int offset, int length) {
         Way way = way(receiver.peer(), receiver.self());
         Nature nature = way.nature;
@@ -184,7 +184,7 @@ public final class PacketModel {
         if (nature.replayPermille() == 0 || length > KEPT_MAX_BYTES) {
             return;
         }
-        // Not each one: older packets are more interesting.
+        // Not every packet is kept, because older packets make more interesting replays.
         if (way.kept[way.keptNext] == null || entropy.nextBelow(16) == 0) {
             byte[] copy = new byte[length];
             buffer.getBytes(offset, copy);

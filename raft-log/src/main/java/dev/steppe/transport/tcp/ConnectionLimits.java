@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionLimits {
     private final TcpConfig.Bounds bounds;
     private final Object2ObjectHashMap<InetAddress, MutableInteger> byAddress = new Object2ObjectHashMap<>();
-    /** In the order of arrival. */
+    /** The unfinished handshakes, in the order of arrival. */
     private final Set<TcpConnection> handshakes = new LinkedHashSet<>();
 
     private int linkCount;

@@ -77,8 +77,8 @@ final class FrameOutbox {
     }
 
     /**
-     * Appends one frame to the batch, continuing in the next batch if it is full. The loop, when nothing waits in the
-     * queue.
+     * Appends one frame to the batch, continuing in the next batch if it is full. Called on the event loop, when
+     * nothing waits in the queue.
      */
     void gather(DirectBuffer buffer, int offset, int length, LoopBuffers buffers) {
         ByteBuf head = spaceFor(FrameLayout.HEADER_BYTES, buffers);
@@ -118,12 +118,14 @@ final class FrameOutbox {
         return fresh;
     }
 
-    /** Whether no frame is queued or partly written, so that a control frame may be sent in between. The loop. */
+    /**
+     * Whether no frame is queued or partly written, so that a control frame may be sent in between. Event loop only.
+     */
     boolean isIdle() {
         return isEmpty() && !hasGathered();
     }
 
-    /** Whether frames were gathered that are not written to the channel yet. The loop. */
+    /** Whether frames were gathered that are not written to the channel yet. Event loop only. */
     boolean hasGathered() {
         return last != null;
     }
@@ -131,7 +133,8 @@ final class FrameOutbox {
     /** Writes the full batches to the channel, not the one with space for another frame; false if there is none. */
     boolean writeFull(Channel channel) {
         boolean isAny = !full.isEmpty();
-        // Removed first: a failing write may end the link, which drops everything that is still here.
+        // Each batch is removed before it is written: a failing write may end the link, which drops everything that is
+        // still here.
         for (ByteBuf batch = full.poll(); batch != null; batch = full.poll()) {
             TcpLoops.leave(channel.write(batch, channel.voidPromise()));
         }
@@ -205,12 +208,12 @@ final class FrameOutbox {
         woken.set(false);
     }
 
-    /** Whether nothing waits, not even the rest of a frame. The loop. */
+    /** Whether nothing waits, not even the rest of a frame. Event loop only. */
     boolean isEmpty() {
         return moving == null && waiting.isEmpty();
     }
 
-    /** Moves waiting frames into the batch, until it is full or nothing waits. The loop. */
+    /** Moves waiting frames into the batch, until it is full or nothing waits. Event loop only. */
     void gatherWaiting(LoopBuffers buffers) {
         ByteBuf batch = spaceFor(1, buffers);
         while (batch.isWritable()) {

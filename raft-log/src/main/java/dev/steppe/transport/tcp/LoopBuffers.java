@@ -25,19 +25,28 @@ final class LoopBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
      */
     static final int BATCH_BYTES = (16 << 10) - 17;
 
-    /** For everything else. The platform's other pool allocates new chunks all the time. */
+    /**
+     * The allocator for everything that the reusable buffers do not cover. The platform's other pool allocates new
+     * chunks all the time.
+     */
     private static final ByteBufAllocator POOL = PooledByteBufAllocator.DEFAULT;
 
     /** Allocates the reusable buffers, without leak detection. */
     private static final ByteBufAllocator MAKER = new UnpooledByteBufAllocator(true, true);
 
-    /** Messages of eight records to two followers, and as many again while the socket sends the first. */
+    /**
+     * Enough batches for messages of eight records to two followers, and as many again while the socket sends the
+     * first.
+     */
     private static final int BATCH_COUNT = 32;
 
-    /** TLS decrypts or encrypts one record after another; the encrypted ones are copied for the socket at once. */
+    /**
+     * A few heap buffers are enough: TLS decrypts or encrypts one record after another; the encrypted ones are copied
+     * for the socket at once.
+     */
     private static final int HEAP_COUNT = 4;
 
-    /** An encrypted record with its header, in the buffer size that the platform requires. */
+    /** The size of an encrypted record with its header, in the buffer size that the platform requires. */
     private static final int RECORD_BYTES = 17 << 10;
 
     private static final int RECEIVE_BYTES = 128 << 10;

@@ -8,14 +8,18 @@ import io.netty.util.internal.PlatformDependent;
 @Internal
 public final class NettyTraces {
     private static final String JFR_PROPERTY = "io.netty.jfr.enabled";
-    /** Belongs to the platform: one object for all copies of this class. */
+    /**
+     * The monitor that all copies of this class share. It belongs to the platform, so every class loader sees the same
+     * object.
+     */
     private static final Object ALL_COPIES = System.class;
 
     private NettyTraces() {}
 
     /**
-     * Netty's allocators give the flight recorder a listener that cannot be removed. So a Netty that can be unloaded
-     * starts without its own recorded events, unless the user has decided. No effect once Netty is in use.
+     * Turns off Netty's flight recorder events where they would retain its class loader. Netty's allocators give the
+     * flight recorder a listener that cannot be removed. So a Netty that can be unloaded starts without its own
+     * recorded events, unless the user has decided. No effect once Netty is in use.
      */
     static void prepare() {
         if (FastThreadLocal.class.getClassLoader() == ClassLoader.getSystemClassLoader()) {

@@ -14,9 +14,9 @@ import java.util.Properties;
 @Internal
 public final class NettyVersion {
     private static final String REQUIRED = "4.2";
-    /** New in that version. */
+    /** A class that is new in the required version. */
     private static final String REQUIRED_CLASS = "io.netty.channel.MultiThreadIoEventLoopGroup";
-    /** Every jar of Netty has one. */
+    /** The resource that lists the version; every jar of Netty has one. */
     private static final String VERSIONS = "META-INF/io.netty.versions.properties";
 
     private static final String KEY = "netty-transport.version";
@@ -43,7 +43,7 @@ public final class NettyVersion {
         }
     }
 
-    /** Empty if there is none. */
+    /** The version of Netty on the class path; empty if there is none. */
     private static String version(ClassLoader loader) {
         try {
             for (URL file : Collections.list(loader.getResources(VERSIONS))) {

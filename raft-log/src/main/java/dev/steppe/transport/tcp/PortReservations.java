@@ -26,9 +26,9 @@ public final class PortReservations {
     /** The address that the ports belong to. */
     public static final String HOST = "127.0.0.1";
 
-    /** Above the ports of well-known servers. */
+    /** The first port that may be leased; it lies above the ports of well-known servers. */
     static final int FIRST_PORT = 10_240;
-    /** Where the dynamic ports of tasks begin. */
+    /** The end of the leased range, exclusive; the dynamic ports of tasks begin here. */
     static final int END_PORT = 20_000;
 
     static final int BLOCK_SIZE = 64;
@@ -37,10 +37,10 @@ public final class PortReservations {
     private static final int LEASES_MAX = 8;
     private static final PortReservations OF_PROCESS = new PortReservations();
 
-    /** The oldest first. */
+    /** The sockets that hold the leases, the oldest first. */
     private final Deque<DatagramSocket> leases = new ArrayDeque<>();
 
-    /** Processes begin at different blocks, so that one rarely follows another into a block that it just left. */
+    /** Processes begin at different blocks, so that a process rarely leases a block that another has just released. */
     private int nextBlock = (int) SeededEntropy.fromSystem().nextBelow(BLOCK_COUNT);
 
     private int nextPort;

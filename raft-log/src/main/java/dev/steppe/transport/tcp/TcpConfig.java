@@ -63,7 +63,7 @@ public record TcpConfig(String lane, boolean plaintextLoopback, Bounds bounds, T
             }
         }
 
-        /** As many unfinished handshakes as links. */
+        /** Creates limits that allow as many unfinished handshakes as links. */
         public Bounds(
                 int frameMaxBytes,
                 int inFlightMaxBytes,
@@ -79,7 +79,7 @@ public record TcpConfig(String lane, boolean plaintextLoopback, Bounds bounds, T
                     acceptedMaxCount);
         }
 
-        /** The same with another limit of unfinished handshakes. */
+        /** Returns a copy of these limits with another limit of unfinished handshakes. */
         public Bounds withHandshakes(int mostCount) {
             return new Bounds(
                     frameMaxBytes,
@@ -130,17 +130,20 @@ public record TcpConfig(String lane, boolean plaintextLoopback, Bounds bounds, T
         return new TcpConfig(lane, false, Bounds.USUAL, Times.USUAL);
     }
 
-    /** The same with plaintext allowed on loopback addresses: for tests and demos on one machine. */
+    /**
+     * Returns a copy of this configuration with plaintext allowed on loopback addresses: for tests and demos on one
+     * machine.
+     */
     public TcpConfig withPlaintextLoopback() {
         return new TcpConfig(lane, true, bounds, times);
     }
 
-    /** The same with other limits. */
+    /** Returns a copy of this configuration with other limits. */
     public TcpConfig withBounds(Bounds others) {
         return new TcpConfig(lane, plaintextLoopback, others, times);
     }
 
-    /** The same with other times. */
+    /** Returns a copy of this configuration with other times. */
     public TcpConfig withTimes(Times others) {
         return new TcpConfig(lane, plaintextLoopback, bounds, others);
     }

@@ -157,7 +157,10 @@ final class TcpConnection implements Link, FrameSink {
         }
     }
 
-    /** Written now and not at the end of the task: a thread that also runs agents may be about to wait for its disk. */
+    /**
+     * Writes the gathered frames now and not at the end of the task: a thread that also runs agents may be about to
+     * wait for its disk.
+     */
     @Override
     public void flush() {
         if (transport.loops().isCarrying()) {
@@ -238,7 +241,7 @@ final class TcpConnection implements Link, FrameSink {
         transport.loops().guard(task);
     }
 
-    /** Closed in favour of a new connection, as the oldest unfinished handshake. */
+    /** Closes this connection, the oldest unfinished handshake, in favour of a new connection. */
     void evict() {
         transport.counters().countFlood();
         refuse(

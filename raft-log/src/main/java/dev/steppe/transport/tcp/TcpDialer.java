@@ -43,7 +43,10 @@ final class TcpDialer implements Transport.Dialling {
     private final String[] audited;
 
     private boolean hasSucceeded;
-    /** Addresses of the host that were tried since all of them were, or since there was a link. */
+    /**
+     * The addresses of the host that were tried in this pass. A new pass begins once all were tried, or after a link
+     * came up.
+     */
     private final Set<InetAddress> triedAddresses = new HashSet<>();
 
     TcpDialer(TcpTransport transport, List<String> addresses, PeerPolicy expected, LinkListener listener) {
@@ -142,7 +145,10 @@ final class TcpDialer implements Transport.Dialling {
                 });
     }
 
-    /** Netty reports a socket that could not be opened on another thread. */
+    /**
+     * Runs {@code task} on the event loop, because Netty uses another thread to report a socket that could not be
+     * opened.
+     */
     private void onLoop(Runnable task) {
         TcpLoops loops = transport.loops();
         if (loops.isCarrying()) {

@@ -87,7 +87,10 @@ public final class TcpLoops implements Carrier, AutoCloseable {
         this(onNetty(name), clock, entropy, haltSwitch, Outside.PLATFORM);
     }
 
-    /** Called before the first use of a class that an older Netty lacks, of which the JVM would only say the name. */
+    /**
+     * Checks the version of Netty, and returns {@code name}. Called before the first use of a class that an older Netty
+     * lacks, because the JVM would report only the name of that class.
+     */
     private static String onNetty(String name) {
         String refusal = NettyVersion.refusal();
         if (!refusal.isEmpty()) {
@@ -187,8 +190,8 @@ public final class TcpLoops implements Carrier, AutoCloseable {
     }
 
     /**
-     * Netty runs queued tasks for up to a second before it reads again, which is an election time-out. It runs a
-     * scheduled task only after the next read.
+     * Postpones {@code task} by scheduling it. Netty runs queued tasks for up to a second before it reads again, which
+     * is an election time-out. It runs a scheduled task only after the next read.
      */
     @Override
     public boolean tryPostpone(Runnable task) {
@@ -260,7 +263,7 @@ public final class TcpLoops implements Carrier, AutoCloseable {
             uninterruptibly(loopThread::join);
         }
         handshakes.requestEnd();
-        lookups.requestEnd(); // Not waited for: a name resolution may take long.
+        lookups.requestEnd(); // This thread is not waited for: a name resolution may take long.
         if (!isCarrying()) {
             uninterruptibly(handshakes::awaitEnd);
             buffers.free();

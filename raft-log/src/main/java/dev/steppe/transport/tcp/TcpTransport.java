@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  * the loop, and read elsewhere only to refuse early.
  */
 public final class TcpTransport implements Transport {
-    /** Each costs a signature on the event loop, which also carries the frames of all links. */
+    /**
+     * The most certificate renewals in one tick. Each costs a signature on the event loop, which also carries the
+     * frames of all links.
+     */
     private static final int RENEWALS_PER_TICK = 2;
 
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);

@@ -54,7 +54,7 @@ final class TlsHandler {
     private X509Certificate[] chain = {};
     private X509Certificate[] handshakeChain = {};
     private @Nullable PeerName name;
-    /** Null unless both sides support renewals. */
+    /** The renewal of certificates on this link; null unless both sides support renewals. */
     private @Nullable LinkRenewal renewal;
     /** The material whose certificate the peer has seen last. */
     private TlsMaterial shown;
@@ -150,7 +150,8 @@ final class TlsHandler {
             return Optional.empty();
         }
         CertificateCheck check = credentials.current().check();
-        if (check.isRevoked(handshakeChain)) { // Its key may have leaked, and have opened this link.
+        // The revoked key may have leaked, and may have been used to open this link.
+        if (check.isRevoked(handshakeChain)) {
             return Optional.of("the peer's certificate has been revoked.");
         }
         CertificateVerdict verdict = check.judge(chain, nowMs);
@@ -195,7 +196,10 @@ final class TlsHandler {
         return false;
     }
 
-    /** A proof that fails is kept: this side may get the new authority later. */
+    /**
+     * Adopts the peer's renewed chain if its proof is valid. A proof that fails is kept: this side may get the new
+     * authority later.
+     */
     private boolean adoptProof() {
         isProofTried = true;
         if (renewal == null || proof == null) {
@@ -231,7 +235,7 @@ final class TlsHandler {
             }
         }
         if (cause instanceof ClosedChannelException && !handler.engine().getUseClientMode()) {
-            // Such as the probe of a load balancer, which shows no fault of TLS.
+            // The probe of a load balancer, for example, closes early; that is no fault of TLS.
             return new Verdict.Refused(LinkAudit.Cause.LATE, "the peer closed the connection before TLS was done.");
         }
         return new Verdict.Refused(LinkAudit.Cause.TLS, "no TLS session came about: " + printable(cause) + ".");
@@ -298,7 +302,7 @@ final class TlsHandler {
         private static final int TYPE_FIRST = 20;
         private static final int TYPE_LAST = 24;
         private static final int VERSION_MAJOR = 3;
-        /** RFC 8446 §5.2. */
+        /** The longest encrypted record, without its header (RFC 8446 §5.2). */
         private static final int CIPHERTEXT_MAX_BYTES = (16 << 10) + 256;
 
         private final LoopBuffers buffers;

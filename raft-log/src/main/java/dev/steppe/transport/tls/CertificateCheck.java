@@ -132,7 +132,10 @@ public final class CertificateCheck {
         return isRevoked(path, known);
     }
 
-    /** Two authorities may have one name and use the same serial numbers, so the list must be that of the issuer. */
+    /**
+     * Whether a certificate of {@code path} is revoked by a list that its issuer has signed. Other lists do not count,
+     * because two authorities may have the same name and use the same serial numbers.
+     */
     private boolean isRevoked(List<X509Certificate> path, List<X509Certificate> known) {
         for (X509Certificate certificate : path) {
             for (X509CRL list : revocations) {

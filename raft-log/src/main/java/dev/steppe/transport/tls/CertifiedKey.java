@@ -36,7 +36,10 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
                                 + certificateFile + ": name two files that belong together"));
     }
 
-    /** Of several certificates of the key, takes the one that expires last. Empty if none is the key's. */
+    /**
+     * Pairs {@code key} with its certificate and chain; empty if no certificate belongs to the key. If several do, the
+     * certificate that expires last is used.
+     */
     static Optional<CertifiedKey> of(PrivateKey key, List<X509Certificate> certificates) {
         return certificates.stream()
                 .filter(certificate -> fits(key, certificate))

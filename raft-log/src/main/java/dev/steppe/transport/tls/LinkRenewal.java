@@ -27,7 +27,10 @@ public record LinkRenewal(X509Certificate own, X509Certificate peer, boolean dia
     public static final String PROTOCOL = "steppe-renewal/1";
     /** Longest proof. */
     public static final int PROOF_MAX_BYTES = 16 << 10;
-    /** As in the platform's handshakes. Ordering a chain costs the square of its length in signature checks. */
+    /**
+     * The most certificates in a chain, as in the platform's handshakes. Ordering a chain costs the square of its
+     * length in signature checks.
+     */
     private static final int CHAIN_MAX_COUNT = 10;
 
     /** The proof that this side now holds {@code renewed}. Costs a signature. */

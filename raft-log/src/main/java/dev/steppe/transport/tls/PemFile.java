@@ -152,11 +152,14 @@ public final class PemFile {
         try {
             return decode(new PKCS8EncodedKeySpec(pkcs8(block)));
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            throw unusableKey(); // Without the cause, whose message could contain bytes of the key.
+            throw unusableKey(); // The cause is left out, because its message could contain bytes of the key.
         }
     }
 
-    /** The platform has no public reader of the algorithm, but each factory refuses the keys of the others. */
+    /**
+     * Tries the key factory of each algorithm. The platform has no public way to read a key's algorithm, but each
+     * factory refuses the keys of the other algorithms.
+     */
     private static PrivateKey decode(PKCS8EncodedKeySpec encoded) throws GeneralSecurityException {
         InvalidKeySpecException refusals = new InvalidKeySpecException();
         for (String algorithm : KEY_ALGORITHMS) {

@@ -8,7 +8,7 @@ public sealed interface TlsConfig {
     /** Certificate revocation lists in PEM or DER, each signed by an authority; none if empty. */
     Optional<Path> revocations();
 
-    /** The same with revocation lists. */
+    /** Returns a copy of this configuration with revocation lists. */
     TlsConfig withRevocations(Path lists);
 
     /**
@@ -20,7 +20,7 @@ public sealed interface TlsConfig {
      *     PKCS #1 and SEC 1 need {@code org.bouncycastle:bcprov-jdk18on} on the class path, PKCS #8 does not
      */
     record Pem(Path authorities, Path chain, Path key, Optional<Path> revocations) implements TlsConfig {
-        /** Without revocation lists. */
+        /** Creates a configuration without revocation lists. */
         public Pem(Path authorities, Path chain, Path key) {
             this(authorities, chain, key, Optional.empty());
         }
@@ -40,7 +40,7 @@ public sealed interface TlsConfig {
      *     to read it
      */
     record KeyStores(Path trustStore, Path keyStore, Path password, Optional<Path> revocations) implements TlsConfig {
-        /** Without revocation lists. */
+        /** Creates a configuration without revocation lists. */
         public KeyStores(Path trustStore, Path keyStore, Path password) {
             this(trustStore, keyStore, password, Optional.empty());
         }

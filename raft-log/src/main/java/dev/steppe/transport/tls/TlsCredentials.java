@@ -42,7 +42,7 @@ public final class TlsCredentials {
         reload(config);
     }
 
-    /** The same from other files, which later reloads read too. */
+    /** Like {@link #reload()}, but reads other files, which later reloads read too. */
     public synchronized void reload(TlsConfig files) throws OperatingFault {
         TlsMaterial fresh = TlsMaterial.read(files, wallClock);
         PeerName before = current.ownName();

@@ -1,9 +1,9 @@
 package dev.steppe.raft.node.flight;
 
 /**
- * Follows the progress of entries on each member, called by the agents that make it. Implementations that measure
- * durations use a clock of their own. Several members may call a method at once; it must return quickly, and its
- * exceptions are logged.
+ * Follows the progress of entries on each member, and is called by the agents that write, force and commit them.
+ * Implementations that measure durations use a clock of their own. Several members may call a method at once; it must
+ * return quickly, and its exceptions are logged.
  */
 public interface EntryWatch {
     /** Ignores everything; costs an empty call for each batch. */

@@ -14,12 +14,12 @@ public final class MemberEvents {
     private final int memberId;
     private final EntryWatch entries;
 
-    /** For the member {@code memberId}, without an {@link EntryWatch}. */
+    /** Creates the recorder of the member {@code memberId}, without an {@link EntryWatch}. */
     public MemberEvents(int memberId) {
         this(memberId, EntryWatch.NONE);
     }
 
-    /** For the member {@code memberId}. */
+    /** Creates the recorder of the member {@code memberId}. */
     public MemberEvents(int memberId, EntryWatch entries) {
         this.memberId = memberId;
         this.entries = entries;
@@ -95,7 +95,7 @@ public final class MemberEvents {
         }
     }
 
-    /** Less is free on the disk than the log and the next snapshot need, or enough again. */
+    /** Records that less disk space is free than the log and the next snapshot need, or that enough is free again. */
     public void diskShort(boolean isShort, long freeBytes, long neededBytes) {
         RaftEvents.DiskShort event = new RaftEvents.DiskShort();
         if (isWanted(event)) {
@@ -116,7 +116,7 @@ public final class MemberEvents {
         }
     }
 
-    /** A snapshot at {@code index} was {@code taken}, {@code received} or {@code installed}. */
+    /** Records that a snapshot at {@code index} was {@code taken} or {@code received}. */
     public void snapshot(String what, long index) {
         snapshot(what, index, "");
     }

@@ -103,14 +103,11 @@ final class RaftEvents {
     @StackTrace(false)
     static final class Snapshot extends Event {
         int memberId;
-        /**
-         * {@code taken}, {@code received}, {@code installed}, {@code refused} for lack of disk space, or
-         * {@code failed}.
-         */
+        /** {@code taken}, {@code received}, {@code refused} for lack of disk space, or {@code failed}. */
         String what = "";
 
         long index;
-        /** Only for a snapshot that was refused or has failed. */
+        /** Why the snapshot was refused or has failed; empty for any other event. */
         String reason = "";
     }
 
@@ -137,7 +134,7 @@ final class RaftEvents {
         int followerId;
         boolean isVoter;
         long matchIndex;
-        /** Since its last message; -1 if there was none. */
+        /** The time since the follower's last message; -1 if there was none. */
         long silentMs;
 
         /** {@code PROBING}, {@code REPLICATING} or {@code SNAPSHOT}. */
@@ -149,7 +146,7 @@ final class RaftEvents {
         @DataAmount
         long totalBytes;
 
-        /** Median; -1 while none was measured. */
+        /** The median round trip to the follower; -1 while none was measured. */
         long roundTripUs;
     }
 

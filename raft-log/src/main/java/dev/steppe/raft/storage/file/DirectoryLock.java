@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * {@link Fence} covers that case.
  */
 final class DirectoryLock implements AutoCloseable {
-    /** Belongs to the platform: one object for all copies of this class. */
+    /**
+     * The monitor that all copies of this class share. It belongs to the platform, so every class loader sees the same
+     * object.
+     */
     private static final Object ALL_COPIES = FileChannel.class;
     /** Lock files held through this copy of the class, and their holders. Guarded by {@link #ALL_COPIES}. */
     private static final Map<Object, DirectoryLock> HELD = new HashMap<>();

@@ -42,7 +42,7 @@ final class DiskFull {
      * written.
      */
     static boolean isReasonOf(IOException fault, Path file, long neededBytes) {
-        // The free space first: it is always known, unlike the messages of other languages.
+        // The free space is checked first: it is always known, unlike the messages of other languages.
         return hasNoSpace(fault, file, neededBytes) || isReasonOf(fault);
     }
 

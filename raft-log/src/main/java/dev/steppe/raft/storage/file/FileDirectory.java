@@ -69,7 +69,8 @@ public final class FileDirectory implements StorageDirectory {
             return UninterruptibleChannel.uninterrupted(() -> holdRoot(root));
         } catch (IOException fault) {
             throw new OperatingFault("cannot hold " + root + "; check the path and its permissions", fault);
-        } catch (UnsupportedOperationException | IllegalArgumentException lacking) { // Providers throw either.
+        } catch (UnsupportedOperationException | IllegalArgumentException lacking) {
+            // File system providers throw either exception if they lack a feature.
             throw new OperatingFault(
                     "the file system of " + root
                             + " cannot lock, map or force files; choose a directory on a local disk",
@@ -109,7 +110,8 @@ public final class FileDirectory implements StorageDirectory {
         }
         FileDirectory directory;
         try {
-            // Before anything is read: a process that wrote here without the lock must have stopped.
+            // The fence is raised before anything is read: a process that wrote here without the lock must have
+            // stopped.
             directory = new FileDirectory(root, lock, Fence.raise(root), Medium.of(root));
         } catch (IOException | RuntimeException fault) {
             lock.close();
@@ -271,7 +273,7 @@ public final class FileDirectory implements StorageDirectory {
     @Override
     public long freeBytes() {
         if (root.getFileSystem().equals(FileSystems.getDefault())) {
-            // Not by the file store, which Java does not find in some containers.
+            // Avoids the file store, which Java does not find in some containers.
             return root.toFile().getUsableSpace();
         }
         try {
@@ -365,7 +367,8 @@ public final class FileDirectory implements StorageDirectory {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), lengthBytes - offset));
                 channel.write(zeros, offset);
                 offset += zeros.limit();
-                // In pieces: a force of the log would have to wait for all dirty data on the same disk.
+                // The file is forced in pieces: a force of the log would have to wait for all dirty data on the same
+                // disk.
                 channel.force(false);
             }
             channel.force(true);
@@ -385,7 +388,9 @@ public final class FileDirectory implements StorageDirectory {
         return Objects.requireNonNull(path.getParent());
     }
 
-    /** Returns NO_SPACE, with the unfinished file removed, if that caused {@code fault}; else throws the fault. */
+    /**
+     * Returns NO_SPACE, with the unfinished file removed, if a full disk caused {@code fault}; else throws the fault.
+     */
     private PrepareVerdict refuseOrThrow(Path unfinished, int lengthBytes, IOException fault) throws OperatingFault {
         try {
             long writtenBytes = Files.exists(unfinished) ? Files.size(unfinished) : 0;

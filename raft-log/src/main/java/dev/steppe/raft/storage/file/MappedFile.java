@@ -102,9 +102,9 @@ final class MappedFile implements StorageFile {
     }
 
     /**
-     * Writing to a file that another program has truncated makes it longer again, with a hole; so its last byte is read
-     * here. Not its length: after such a query the next write changes the file's times, for which the journal then has
-     * to wait (50 us a force on ext4).
+     * Forces the file, and checks that no other program has truncated it. Writing to a truncated file makes it longer
+     * again, with a hole, so the check reads the last byte. It does not query the length: after such a query the next
+     * write changes the file's times, for which the journal then has to wait (50 us a force on ext4).
      */
     @Override
     public void force() throws OperatingFault {

@@ -34,7 +34,10 @@ final class SnapshotFiles {
         return file;
     }
 
-    /** A channel that keeps the blocks of a file that is about to be deleted; null if they are to go at once. */
+    /**
+     * A channel that keeps the blocks of a file that is about to be deleted; null if the blocks are to be freed at
+     * once.
+     */
     @Nullable
     UninterruptibleChannel retain(String name, Path path) {
         try {
@@ -46,7 +49,7 @@ final class SnapshotFiles {
                     ? UninterruptibleChannel.open(path, Set.of(StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS))
                     : null;
         } catch (IOException unknown) {
-            return null; // The deletion reports whatever matters.
+            return null; // The deletion that follows reports any fault that matters.
         }
     }
 

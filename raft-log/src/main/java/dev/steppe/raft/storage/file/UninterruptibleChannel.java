@@ -158,7 +158,7 @@ final class UninterruptibleChannel implements AutoCloseable {
         }
     }
 
-    /** The work is complete before the future is returned. */
+    /** Returns the result of a read or write, which is complete before its future is returned. */
     private static int result(Future<Integer> done) throws IOException {
         boolean isInterrupted = Thread.interrupted();
         try {

@@ -26,7 +26,7 @@ public interface PowerLossModel {
      */
     int survivingSectors(String name, int page);
 
-    /** Whether the unsynced creation or deletion of {@code name} is kept; false, as here, if it is undone. */
+    /** Whether the unsynced creation or deletion of {@code name} is kept; false, the default, if it is undone. */
     default boolean isNameKept(String name) {
         return false;
     }
