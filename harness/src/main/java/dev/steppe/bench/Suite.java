@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code engine/docs/reference/reports.md#bench} lists the fields of the document.
  */
 public final class Suite {
-    /** Of all processors. The kernel's own threads take a few percent while the disk is busy. */
+    /**
+     * The suite warns if other processes use more than this share of all processors. The kernel's own threads take a
+     * few percent while the disk is busy.
+     */
     private static final double BUSY_PCT = 10;
 
     private final Options options;

@@ -46,7 +46,7 @@ final class SimulatedAllocation {
 
     /** What is needed of a specification, which would be too large to keep for a million allocations. */
     record Tasks(List<String> names, List<Registration> registrations, boolean isCanary) {
-        /** Of an allocation whose job the servers no longer have. */
+        /** The empty tasks of an allocation whose job the servers no longer have. */
         static final Tasks NONE = new Tasks(List.of(), List.of(), false);
     }
 

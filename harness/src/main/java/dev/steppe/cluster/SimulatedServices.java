@@ -38,7 +38,7 @@ final class SimulatedServices {
         this.region = region;
     }
 
-    /** Those for the catalog of the region; the checks of an unhealthy allocation fail. */
+    /** The allocation's registrations for the catalog of the region; the checks of an unhealthy allocation fail. */
     List<Registration> of(AssignedAllocation allocation, Node node, boolean isHealthy) {
         GroupSettings settings = settingsCache.read(allocation.job().type(), allocation.group(), new ArrayList<>());
         List<Registration> registrations = new ArrayList<>();

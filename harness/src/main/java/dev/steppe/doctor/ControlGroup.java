@@ -63,7 +63,9 @@ record ControlGroup(double cores, long memoryMb, long throttledCount, boolean is
         return left == 0 ? right : right == 0 ? left : Math.min(left, right);
     }
 
-    /** Of {@code QUOTA PERIOD}, where the quota may be {@code max}. */
+    /**
+     * The number of cores that a limit {@code QUOTA PERIOD} allows, where the quota may be {@code max}; 0 = no limit.
+     */
     private static double coresOf(String limit) {
         long quota = MachineFiles.number(limit);
         long period = MachineFiles.number(limit.substring(limit.indexOf(' ') + 1));

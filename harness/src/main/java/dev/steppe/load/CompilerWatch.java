@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 public final class CompilerWatch {
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int QUIET_WINDOWS = 3;
-    /** Of all processor time. */
+    /** The largest share of all processor time that the compiler may use in a quiet window. */
     private static final int SHARE_MAX_PCT = 5;
 
     private long elapsedNs;

@@ -29,7 +29,7 @@ final class JobSubmitter implements WakeableAgent {
         private final int jobCount;
         private final int count;
         private final Pace pace;
-        /** Of the tracker, when the batch began. */
+        /** The tracker's count of placed jobs when the batch began. */
         private final long placedJobCount;
 
         private int submittedCount;

@@ -36,7 +36,7 @@ final class RemoteRun {
     private final RemoteSession.Listener listener;
     private final String step;
     private final RunMark mark;
-    /** Of the jobs; {@code *} if the run has namespaces of its own. */
+    /** The namespace of the jobs; {@code *} if the run has namespaces of its own. */
     private final String namespace;
 
     private final AgentClient agent;

@@ -24,7 +24,7 @@ record RunMark(String prefix) {
     /** Matches what any run has made. */
     static final RunMark ANY = new RunMark("steppe-load-");
 
-    /** Of the pools, namespaces and quotas of a run. */
+    /** The description of the pools, namespaces and quotas of a run. */
     static final String DESCRIPTION = "Created by steppe load, which removes it again";
 
     /** In the meta of the pools and namespaces of a run, with the value {@code true}. */

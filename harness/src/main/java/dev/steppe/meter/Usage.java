@@ -4,7 +4,7 @@ package dev.steppe.meter;
 public record Usage(long cpuNs, long allocatedBytes) {
     public static final Usage NONE = new Usage(0, 0);
 
-    /** Of both together. */
+    /** The sum of both usages. */
     public Usage plus(Usage other) {
         return new Usage(cpuNs + other.cpuNs, allocatedBytes + other.allocatedBytes);
     }

@@ -59,7 +59,7 @@ public final class BatchWaits {
                 .orElseThrow();
     }
 
-    /** Of the jobs that need more than half of the nodes; empty if there are none. */
+    /** The mean wait of the jobs that need more than half of the nodes; empty if there are none. */
     public OptionalDouble meanWideWaitS() {
         return numbers()
                 .filter(job -> 2 * jobs.get(job).nodeCount() > log.nodeCount())

@@ -48,7 +48,7 @@ public record GpuJobTrace(Fleet fleet, List<GpuJob> jobs, int tooWideCount) {
      * @param gpusEach on each of its nodes
      */
     public record GpuJob(long row, String tenant, long submitS, long runS, int nodeCount, int gpusEach) {
-        /** Of all its nodes. */
+        /** The number of GPUs on all nodes of the job together. */
         public int gpuCount() {
             return nodeCount * gpusEach;
         }

@@ -92,7 +92,7 @@ final class SwfReader {
     private final Matcher numberMatcher = NUMBER.matcher("");
     private long line;
 
-    /** Of the first job; 0 before it. Some converters add fields of their own. */
+    /** The number of fields in the first job's line; 0 before that line. Some converters add fields of their own. */
     private int fieldCount;
 
     // 0 = the header does not say.

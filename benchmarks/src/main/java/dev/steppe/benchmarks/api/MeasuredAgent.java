@@ -28,7 +28,7 @@ import javax.management.remote.JMXServiceURL;
  * program is a {@code steppe.jar}, the launcher {@code steppe} of a package, or {@code nomad}.
  */
 final class MeasuredAgent implements AutoCloseable {
-    /** Those that the launcher gives an agent. */
+    /** The JVM flags that the launcher gives an agent. */
     private static final String JVM_FLAGS = "-XX:+UseG1GC -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800"
             + " -XX:FreqInlineSize=100 -Xms32m -XX:+UseTransparentHugePages";
 

@@ -155,7 +155,7 @@ final class RegionUnderLoad implements AutoCloseable {
         return count;
     }
 
-    /** Of all servers, with their compilers and collectors. */
+    /** The processor time of all servers, including their compilers and garbage collectors. */
     long processorNs() {
         return group.cpuNs();
     }

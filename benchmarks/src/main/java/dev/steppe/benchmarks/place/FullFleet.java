@@ -245,7 +245,7 @@ final class FullFleet implements ManualRegion.Listener, AutoCloseable {
         return submittedCount - startedJobs.size();
     }
 
-    /** Of the CPU that the jobs can use. */
+    /** The CPU in use, as a percentage of the CPU that the jobs can use. */
     long usedPct() {
         return 100 * usedMhz / capacityMhz();
     }

@@ -35,7 +35,7 @@ final class AllocationCollector {
     private final AllocationDirectories directories;
     private final Function<AllocationId, CompletableFuture<Void>> deletion;
     private final Map<AllocationId, Ended> ended = new TreeMap<>();
-    /** Those of {@code ended} that no replacement awaits. */
+    /** The allocations in {@code ended} that no replacement awaits. */
     private final NavigableSet<Ended> deletable =
             new TreeSet<>(Comparator.comparingLong(Ended::finishedAtMs).thenComparing(Ended::id));
     /** Directories without a record. Their allocations may come again, so only the servers can give them up. */
@@ -48,7 +48,7 @@ final class AllocationCollector {
     private boolean isRelieving;
     private boolean isPaused;
     private boolean isReliefDue;
-    /** Of the servers' latest forced collection; -1 before their first response. */
+    /** The index of the servers' latest forced collection; -1 before their first response. */
     private long forcedIndex = -1;
 
     /**

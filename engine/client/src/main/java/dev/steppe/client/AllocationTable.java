@@ -56,15 +56,18 @@ final class AllocationTable {
 
     private final Map<AllocationId, Reported> reported = new HashMap<>();
     private final Set<AllocationId> forgotten = new HashSet<>();
-    /** Those whose record is outdated or missing. */
+    /** The allocations whose record is outdated or missing. */
     private final Set<AllocationId> unsaved = new HashSet<>();
-    /** Those whose record lacks nothing but the first events. Most start a task, and are saved, before that is due. */
+    /**
+     * The allocations whose record lacks only the first events, and is saved after a delay. Most of them start a task,
+     * and are saved for that reason, before the delay ends.
+     */
     private final Set<AllocationId> deferred = new TreeSet<>();
     /** Reported as lost because their record is damaged; they never run here again. */
     private final Set<AllocationId> damaged = ConcurrentHashMap.newKeySet();
     /** For other threads. */
     private final Set<AllocationId> endedOnRequest = ConcurrentHashMap.newKeySet();
-    /** Those with tasks to which a change of variables matters. */
+    /** The allocations with tasks to which a change of variables matters. */
     private final Set<AllocationId> watching = new TreeSet<>();
 
     private EventLoop.@Nullable Timer deferredTimer;

@@ -13,7 +13,7 @@ import dev.steppe.base.Api;
  */
 @Api
 public record CheckResult(String service, String check, boolean passes, String output, long timeMs, boolean isIgnored) {
-    /** Of a check that deployments wait for. */
+    /** Creates the result of a check that deployments wait for. */
     public CheckResult(String service, String check, boolean passes, String output, long timeMs) {
         this(service, check, passes, output, timeMs, false);
     }

@@ -78,8 +78,8 @@ public interface ClientListener {
     }
 
     /**
-     * Of these allocations and no others, {@link ClientRuntime#variablesChanged} wants to know when their variables
-     * change, and once now. Called on the client's own thread, so it must not block.
+     * Asks for a call of {@link ClientRuntime#variablesChanged} for these allocations and no others: once now, and
+     * whenever their variables change. Called on the client's own thread, so it must not block.
      */
     default void watchVariables(Set<AllocationId> allocations) {
         // Templates keep the values that they had when their task started.

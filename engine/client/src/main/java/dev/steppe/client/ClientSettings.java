@@ -33,7 +33,7 @@ public record ClientSettings(
         MachineView view,
         List<ProviderConfig> providers,
         NetworkConfig network) {
-    /** Those of an empty block. */
+    /** The settings of an empty {@code client} block. */
     public static final ClientSettings DEFAULT = builder().build();
 
     /** Takes a copy. */

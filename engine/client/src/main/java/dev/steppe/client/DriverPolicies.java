@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * {@code driver.NAME.policy}; nodes with equal options count once. Immutable.
  */
 public final class DriverPolicies {
-    /** Of nodes that may allow anything. */
+    /** Stands for nodes whose policies are unknown, and which may therefore allow anything. */
     public static final DriverPolicies UNKNOWN = new DriverPolicies(new TreeMap<>());
 
     /** For each driver its distinct policies; none if a node has not published its own. */

@@ -50,7 +50,7 @@ public record Registration(
         meta = Collections.unmodifiableSortedMap(new TreeMap<>(meta));
     }
 
-    /** Of an instance that no promotion changes. */
+    /** Creates the registration of an instance that no promotion changes. */
     public Registration(
             String id,
             String name,

@@ -198,7 +198,7 @@ final class TaskPrerequisites {
     /** One prerequisite, and how much of its latest supply the task has. */
     private final class Slot implements Prerequisite.Receiver {
         private final Prerequisite prerequisite;
-        /** Of the latest supply whose files are written. */
+        /** The variables of the latest supply whose files are written. */
         private @Nullable Map<String, String> variables;
 
         private @Nullable Supply unwritten;

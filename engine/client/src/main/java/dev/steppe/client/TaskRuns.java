@@ -31,7 +31,7 @@ final class TaskRuns {
     private int count;
     /** The latest run that an earlier client started; 0 = none. Beyond {@code count} if its record is outdated. */
     private int inherited;
-    /** Of the current run; empty if it has not started, or is gone. */
+    /** The handle of the current run; empty if the run has not started, or is gone. */
     private String handle;
 
     private @Nullable Future<?> fetching;

@@ -174,7 +174,10 @@ public final class AddressTemplate {
         }
     }
 
-    /** Of several values, separated by {@code |}, an address needs all flags, but only one of any other kind. */
+    /**
+     * Builds the filter for {@code values}. If there are several, separated by {@code |}, an address must have all of
+     * them if they are flags, and any one of them otherwise.
+     */
     private static Predicate<InterfaceAddress> selector(String kind, String values) throws AddressFault {
         if (kind.equals("name") || kind.equals("address")) {
             Function<InterfaceAddress, String> attribute = attribute(kind);

@@ -60,7 +60,7 @@ enum CanonicalFields {
         if (value instanceof Json.Obj block) {
             return !isBare(block) || part.defaultValue().equals(Part.NO_DEFAULT);
         } else if (value instanceof Json.Arr list) {
-            // Of the first network, the scheduler has taken the mode and the ports.
+            // The scheduler has already taken the mode and the ports out of the first network.
             boolean isOnlyNetwork = part.kind() == Kind.NETWORKS && list.items().size() == 1;
             return isOnlyNetwork ? !isBare(list.items().get(0)) : !list.isEmpty();
         }

@@ -20,7 +20,7 @@ public record ConsulOptions(
         int warningWeight,
         SortedMap<String, String> taggedAddresses,
         List<String> checkNotes) {
-    /** Those of a service that sets none of them. */
+    /** The options of a service that sets none of them. */
     public static final ConsulOptions DEFAULT = new ConsulOptions(false, 1, 1, new TreeMap<>(), List.of());
 
     /** Takes copies. */

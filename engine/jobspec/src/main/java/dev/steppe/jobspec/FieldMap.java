@@ -16,7 +16,7 @@ final class FieldMap extends AbstractMap<String, Json> {
     private final int count;
     /** The {@link #markOf marks} of the names whose value is not null. */
     private final long valueMarks;
-    /** Those of all names: most names that are absent need no search. */
+    /** The marks of all names, so that most names that are absent need no search. */
     private final long nameMarks;
 
     FieldMap(JsonIndex index, int entry) {

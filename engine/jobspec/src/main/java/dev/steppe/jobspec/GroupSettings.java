@@ -71,7 +71,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * @param cniArgs for the plugins that connect it
      */
     public record Network(String hostname, Dns dns, SortedMap<String, String> cniArgs) {
-        /** Of a group without the block. */
+        /** The settings of a group without a {@code network} block. */
         public static final Network NONE = new Network("", Dns.NONE, Collections.emptySortedMap());
     }
 

@@ -19,7 +19,7 @@ public sealed interface JobReading {
             literalGroups = List.copyOf(literalGroups);
         }
 
-        /** Of a job whose tasks have no ports of their own. */
+        /** Creates the result for a job whose tasks have no ports of their own. */
         public Accepted(Job job, List<String> warnings) {
             this(job, warnings, List.of());
         }

@@ -30,7 +30,7 @@ final class JsonIndex {
     private static final int VALUES_MAX = 1 << 14;
     /** Bounds the linear search for a name. */
     private static final int FIELDS_MAX = 1 << 10;
-    /** Of a name or a number; the parser of {@link JsonText} accepts no longer number. */
+    /** The longest name or number; the parser of {@link JsonText} accepts no longer number. */
     private static final int TOKEN_MAX_BYTES = 1_000;
 
     private static final int BYTES_PER_VALUE = 14;

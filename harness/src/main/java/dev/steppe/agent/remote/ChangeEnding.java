@@ -28,7 +28,7 @@ public record ChangeEnding(Outcome outcome, JsonNode evaluation, List<RegionDepl
         /** No allocation is missing, but a higher time limit takes effect only later. */
         ACCEPTED;
 
-        /** Of an evaluation without a deployment that has at least one failure. */
+        /** The outcome of an evaluation that has no deployment and at least one placement failure. */
         public static Outcome ofFailures(Collection<PlacementFailure> failures) {
             return failures.stream().allMatch(PlacementFailure::lacksOnlyTime) ? ACCEPTED : UNPLACED;
         }

@@ -42,7 +42,7 @@ record Difference(Kind kind, String name, String before, String after) {
                 && !(OPTIONAL.contains(name) && (before.equals(Run.ABSENT) || after.equals(Run.ABSENT)));
     }
 
-    /** Of lists of flags, only those that differ. */
+    /** The difference as text. For lists of flags, it shows only the flags that differ. */
     String text() {
         return name.equals("flags")
                 ? name + ": " + without(before, after) + " → " + without(after, before)

@@ -18,7 +18,7 @@ public final class Report {
         String comparisonDocument();
     }
 
-    /** Of one run, or of two named runs of one command. */
+    /** Creates the report of one run, or of two named runs of one command. */
     public Report(List<Run> runs) {
         content = runs.get(0).isSuite() ? new SuiteContent(runs) : new LoadContent(runs);
     }

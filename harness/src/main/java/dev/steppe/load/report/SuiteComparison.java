@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /** Compares the parts that two runs of {@code bench} have in common. */
 record SuiteComparison(Run before, Run after) {
-    /** Of all processors: the load of other processes may differ by this much. */
+    /** How much the load of other processes may differ between the runs, in percent of all processors. */
     private static final double OTHERS_TOLERANCE_PCT = 10;
 
     /** A part of both runs. */

@@ -31,7 +31,7 @@ record SuitePart(JsonNode node) {
             return node.path("main").asBoolean();
         }
 
-        /** Of each run. */
+        /** The figure's value in each run. */
         List<Double> values() {
             List<Double> values = new ArrayList<>();
             node.path("values").forEach(each -> values.add(each.asDouble()));

@@ -26,7 +26,7 @@ public final class SwfReport {
     private final JsonNode document;
     private final List<JsonNode> runs;
 
-    /** Of a document with the schema {@code steppe/replay-swf/v1}. */
+    /** Creates the report of a document with the schema {@code steppe/replay-swf/v1}. */
     public SwfReport(JsonNode document) {
         this.document = document;
         runs = elements(document.path("runs"));

@@ -57,7 +57,7 @@ public final class PlacementWriter {
         return groups;
     }
 
-    /** Those that no node is counted for, apart from the quota. */
+    /** The restrictions that stopped the group without being counted for any node, except the quota. */
     private static List<String> restrictions(GroupFailure failure) {
         return failure.exhaustedReasons().entrySet().stream()
                 .filter(counted -> counted.getValue() == 0)

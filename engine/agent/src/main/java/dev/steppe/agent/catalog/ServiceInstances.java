@@ -109,7 +109,9 @@ public final class ServiceInstances {
         return List.copyOf(instances);
     }
 
-    /** Those of an allocation's {@code instances} that their services have. */
+    /**
+     * Filters an allocation's {@code instances} to the ones that their services list: all, or only the passing ones.
+     */
     List<ApiService> listed(List<ApiService> instances) {
         return listsOnlyPassing
                 ? instances.stream()

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the settings of the {@code client} block that concern the networks of allocations. */
 final class NetworkSettings {
     private static final NetworkConfig DEFAULT = NetworkConfig.DEFAULT;
-    /** Of an interface in Linux. */
+    /** The longest name of a network interface in Linux. */
     private static final int NAME_MAX_CHARS = 15;
     /** Leaves one address beside those of the network, the gateway and the broadcast. */
     private static final int HOST_BITS_MIN = 2;

@@ -30,7 +30,7 @@ final class Subscriber {
     private final AtomicInteger unsentBytes = new AtomicInteger();
     private volatile boolean hasEnded;
     private long nextIndex;
-    /** Of the next row of that entry; above 0 exactly while its line is open. */
+    /** The offset of the next row in entry {@code nextIndex}; above 0 exactly while that entry's line is open. */
     private int nextOffset;
 
     /** {@code onWritable} is called on any thread when a stream that was full can take more. */

@@ -15,10 +15,12 @@ import java.util.Map;
  * @param writeId equal for all attempts of one write; empty if the write is never repeated
  */
 public record Provenance(int hopCount, boolean hasPassedOldAgent, String writeId) {
-    /** Of a request that comes from its user. */
+    /** The provenance of a request that comes from its user. */
     public static final Provenance DIRECT = new Provenance(0, false, "");
 
-    /** Of a request that an agent makes itself: sending it is no hop, so it arrives as a direct one. */
+    /**
+     * The provenance of a request that an agent makes itself. Sending it is no hop, so it arrives as a direct request.
+     */
     static final Provenance OWN = new Provenance(-1, false, "");
 
     /** The longest way: from a client to a server, another region, the authoritative region, and its leader. */

@@ -63,7 +63,7 @@ public record AgentSelf(
             @JsonProperty("HeartbeatGrace") long graceNs,
             @JsonProperty("FailoverHeartbeatTTL") long failoverTtlNs,
             long archiveMaxMb) {
-        /** Of an agent without a server. */
+        /** The empty settings of an agent without a server. */
         public static final Expiry NONE = new Expiry("", "", "", "", "", "", "", "", 0, 0, 0, 0, 0);
 
         /** As in Nomad, 0 stands for a setting of heartbeats that is not set. */

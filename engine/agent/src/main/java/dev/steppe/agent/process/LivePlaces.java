@@ -24,7 +24,7 @@ record LivePlaces(AgentConfig config, RegionServer server) implements Supplier<P
         return new Places(config.advertisedHttp().toString(), regions, config.name(), config.datacenter());
     }
 
-    /** Those of connected servers first, and the configured one last. */
+    /** The HTTP addresses of a region: connected servers first, and the configured address last. */
     private List<String> http(String region, List<RegionMember> members) {
         Set<String> addresses = new LinkedHashSet<>();
         members.stream()

@@ -22,7 +22,7 @@ record AutopilotRules(AutopilotConfig config) {
     private static final String NO_MIGRATION = "DisableUpgradeMigration";
     private static final String UPGRADES = "EnableCustomUpgrades";
 
-    /** Of a request. */
+    /** The fields of a request. */
     static final List<Field> FIELDS = List.of(
             Field.flag(CLEANUP),
             Field.any(SILENCE),

@@ -88,7 +88,7 @@ final class EvaluationRoutes {
                         .shared());
     }
 
-    /** Those of the rows at {@code ordinals} that the query names. */
+    /** The evaluations at {@code ordinals} that match the query. */
     private static Stream<Evaluation> named(Call call, RegionState state, IntStream ordinals) {
         IdPrefix prefix = Prefixes.of(call);
         Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);

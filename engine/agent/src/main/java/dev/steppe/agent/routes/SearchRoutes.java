@@ -103,7 +103,7 @@ final class SearchRoutes {
         return context.isEmpty() ? "all" : context;
     }
 
-    /** Those of {@code kinds} that the sender may search; refuses the request if there are none. */
+    /** The elements of {@code kinds} that the sender may search; refuses the request if there are none. */
     static List<String> permitted(Call call, List<String> kinds) {
         List<String> permitted = kinds.stream()
                 .filter(kind -> switch (kind) {

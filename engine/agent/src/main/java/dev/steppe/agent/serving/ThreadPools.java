@@ -18,7 +18,7 @@ final class ThreadPools {
         }
     }
 
-    /** Of the only type that the queue of a scheduled pool accepts. */
+    /** A task that does nothing. It has the only type that the queue of a scheduled pool accepts. */
     private static final class EmptyTask extends FutureTask<Boolean> implements RunnableScheduledFuture<Boolean> {
         private EmptyTask() {
             super(() -> true);

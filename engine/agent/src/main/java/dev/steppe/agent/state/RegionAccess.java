@@ -252,7 +252,7 @@ public interface RegionAccess {
         /** Nobody else is known. */
         public static final Places NONE = new Places("", Collections.emptySortedMap());
 
-        /** Of an agent without a name, in the default datacenter. */
+        /** Creates the addresses for an agent without a name, in the default datacenter. */
         public Places(String own, SortedMap<String, OtherRegion> regions) {
             this(own, regions, "", "dc1");
         }

@@ -41,7 +41,7 @@ final class HttpDownload extends ArtifactDownload {
 
     private final ArtifactAddress address;
     private final String subdirectory;
-    /** Of the file that is written, unless that is named by the destination or by an archive. */
+    /** The name of the file that is written, unless the destination or an archive names the file. */
     private final String fileName;
 
     private final @Nullable ArchiveFormat format;

@@ -31,7 +31,7 @@ final class QueryWatch implements Provider.Watch {
     private final Semaphore blockingPermits;
     private final Consumer<DataResult> listener;
     private volatile boolean isClosed;
-    /** Of the latest result; 0 if the next request must not block. */
+    /** The Consul index of the latest result; 0 if the next request must not block. */
     private long index;
 
     private long retryMs = RETRY_MIN_MS;

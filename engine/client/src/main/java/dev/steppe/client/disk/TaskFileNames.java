@@ -8,7 +8,10 @@ import java.util.UUID;
 
 /** The name of a task where it becomes part of a path. A job may call a task nearly anything. */
 public final class TaskFileNames {
-    /** Of the 255 bytes of a file name, the rest is for suffixes such as {@code .stdout.0}. */
+    /**
+     * The longest task name that is used as a file name. A file name may have 255 bytes; the rest is left for suffixes
+     * such as {@code .stdout.0}.
+     */
     private static final int NAME_MAX_BYTES = 200;
 
     private static final int READABLE_MAX_CHARS = 64;

@@ -113,7 +113,7 @@ record ContainerRights(EngineSettings settings, TaskLaunch.Directories directori
         return wanted;
     }
 
-    /** Those of the job, and the engine's defaults that {@code allow_caps} leaves out. */
+    /** The capabilities to drop: the job's own list, and the engine's defaults that {@code allow_caps} leaves out. */
     List<String> droppedCapabilities(List<String> wanted) {
         if (!settings.has("allow_caps")) {
             return wanted;

@@ -99,7 +99,7 @@ final class ContainerSpec {
         return image;
     }
 
-    /** Of the request that creates the container. */
+    /** The body of the request that creates the container. */
     Map<String, Object> body() {
         return body;
     }

@@ -111,7 +111,7 @@ record EngineSettings(DriverContext context) {
         return context.isSet("allow_host_volumes") || context.isSet("volumes.enabled");
     }
 
-    /** Of each container; 0 = none. */
+    /** The limit on the number of processes in each container; 0 = no limit. */
     long pidsLimit() {
         return Math.max(0, number(value("pids_limit")));
     }

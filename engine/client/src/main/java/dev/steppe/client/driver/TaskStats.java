@@ -15,7 +15,7 @@ public record TaskStats(long memoryBytes, long cpuTimeNs, long residentBytes) {
     /** Nothing. */
     public static final TaskStats NONE = new TaskStats(0, 0, 0);
 
-    /** Of a driver that does not tell resident memory from cache. */
+    /** Creates the statistics of a driver that does not distinguish resident memory from cache. */
     public TaskStats(long memoryBytes, long cpuTimeNs) {
         this(memoryBytes, cpuTimeNs, memoryBytes == 0 ? 0 : UNKNOWN);
     }

@@ -66,7 +66,7 @@ public final class ConfinedDirectory {
      * @param path from the root, without links
      */
     public record Location(SecureDirectoryStream<Path> parent, Path name, Path path) implements Closeable {
-        /** Those of a symbolic link itself. */
+        /** The attributes of the file. For a symbolic link they describe the link itself, not its target. */
         public PosixFileAttributes attributes() throws IOException {
             return parent.getFileAttributeView(name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .readAttributes();

@@ -13,7 +13,7 @@ import java.util.List;
  */
 @Api
 public record NetworkStatus(String interfaceName, String address, String addressIpv6) {
-    /** Of an allocation without an address of its own. */
+    /** The status of an allocation without an address of its own. */
     public static final NetworkStatus NONE = new NetworkStatus("", "", "");
 
     /** The first address of each family that the result of a CNI plugin assigns inside the namespace. */

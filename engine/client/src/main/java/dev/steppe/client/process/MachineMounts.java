@@ -22,7 +22,7 @@ final class MachineMounts {
         requiredNs = System.nanoTime();
     }
 
-    /** Those that are not at or below {@code excluded}, parents first. */
+    /** The mount points that are not at or below {@code excluded}, parents first. */
     SortedSet<Path> outside(Set<Path> excluded) throws IOException {
         long nowNs = System.nanoTime();
         Reading reading = latest;

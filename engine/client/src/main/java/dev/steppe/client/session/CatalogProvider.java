@@ -51,7 +51,7 @@ final class CatalogProvider implements Provider {
 
     private static final class Subscription {
         private final Consumer<DataResult> listener;
-        /** Of the listing that the listener has; owned by the session's thread. */
+        /** The mark of the listing that the listener has received; owned by the session's thread. */
         private long mark;
 
         Subscription(Consumer<DataResult> listener) {

@@ -34,7 +34,7 @@ final class VariableWatch {
     private final ServerRequests servers;
     private final LongSupplier clockMs;
     private volatile Set<AllocationId> wanted = Set.of();
-    /** Those that the latest request names. */
+    /** The allocations that the latest request names. */
     private Set<AllocationId> watched = Set.of();
     /** What the client knows of each. */
     private final Map<AllocationId, Long> marks = new TreeMap<>();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the files of a task's templates. Owned by one worker. */
 public final class TemplateFiles {
     private static final int SOURCE_MAX_BYTES = 1 << 20;
-    /** Of the longest text that a template writes. */
+    /** The size of the longest text that a template writes. */
     private static final int TEXT_MAX_BYTES = 3 << 20;
 
     /** Renderings that fetch their variables together. After that many, each variable is awaited where it is read. */

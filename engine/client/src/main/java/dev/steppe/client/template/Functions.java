@@ -389,7 +389,7 @@ final class Functions {
         }
     }
 
-    /** Of the first argument, with the second as the key. */
+    /** The HMAC-SHA256 of the first argument, with the second argument as the key. */
     private static String signature(Arguments given) throws TemplateFault {
         given.budget().spend(64L * WorkBudget.VALUE_STEPS);
         try {

@@ -13,7 +13,7 @@ final class Patterns {
     private final String text;
     private final Matcher matcher;
     private final WorkBudget budget;
-    /** Of the previous match; -1 before the first. */
+    /** The end of the previous match; -1 before the first match. */
     private int previousEnd = -1;
 
     Patterns(String expression, String text, WorkBudget budget) throws TemplateFault {

@@ -31,9 +31,9 @@ final class Rendering {
     static final long STEPS_MAX = 1L << 25;
 
     private static final int DEPTH_MAX = 300;
-    /** Of blocks and definitions that are being written. */
+    /** The deepest nesting of blocks and definitions that are being written. */
     private static final int LEVELS_MAX = 300;
-    /** Of lists and objects within each other. */
+    /** The deepest nesting of lists and objects within each other. */
     private static final int VALUE_DEPTH_MAX = 1_000;
     /** Functions that do not visit the whole list or object. */
     private static final Set<String> LOOK_UPS = Set.of("and", "or", "not", "len", "index");

@@ -54,7 +54,7 @@ final class SkippedNodes {
         return mayContinue;
     }
 
-    /** Of the nodes and names that were visited. */
+    /** The number of nodes and names that were visited. */
     int count() {
         return count;
     }

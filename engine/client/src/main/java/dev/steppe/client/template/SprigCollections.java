@@ -178,7 +178,10 @@ final class SprigCollections {
                 " ", given.numbers(first, last + direction, given.count() == 3 ? given.whole(1) : direction));
     }
 
-    /** Of keys and values in turn; a last key without a value gets an empty text. */
+    /**
+     * Builds a map from arguments that alternate between keys and values; a last key without a value gets an empty
+     * text.
+     */
     private static Map<?, ?> dictionary(Arguments given) {
         Map<String, @Nullable Object> map = new TreeMap<>();
         for (int i = 0; i < given.count(); i += 2) {

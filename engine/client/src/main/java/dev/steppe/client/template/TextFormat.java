@@ -24,7 +24,7 @@ final class TextFormat {
     private int argument = 1;
     private boolean isReordered;
 
-    /** Of the directive that is being written. */
+    /** The flags of the directive that is being written. */
     private String flags = "";
 
     private int width;

@@ -18,7 +18,7 @@ final class MethodGrowth {
 
     private MethodGrowth() {}
 
-    /** Those that grew most, first. */
+    /** The methods that grew most, in descending order of growth. */
     static List<GateReport.Growth> of(String benchmark, MethodCounts base, MethodCounts head) {
         double least = GROWTH_MIN
                 * base.byMethod().values().stream()

@@ -172,7 +172,9 @@ public final class AclLoginRoutes {
                 });
     }
 
-    /** Of requests that race, only the one that deletes the row gets the secret. */
+    /**
+     * Exchanges a one-time token for its secret. If requests race, only the one that deletes the row gets the secret.
+     */
     private CompletionStage<Written> exchange(Call call) {
         AclRequests.requireEnabled(call);
         String oneTimeSecret = new Description(call.secretJson()).text("OneTimeSecretID");

@@ -25,7 +25,7 @@ final class JobResponses {
         return new Written(change.index(), change);
     }
 
-    /** Of a write that is one entry of this region. */
+    /** The response to a write that is one log entry of this region. */
     static ApiJob.Changed changed(JobKey key, Done done) {
         long modifyIndex = subject(key, done).modifyIndex();
         return change(
@@ -50,13 +50,13 @@ final class JobResponses {
     }
 
     /**
-     * Of a submission to several regions, which takes several entries after {@code beforeIndex}. Its version identifies
-     * the rows that they wrote here. There is no evaluation while this region waits for its turn.
+     * The response to a submission to several regions, which takes several entries after {@code beforeIndex}. Its
+     * version identifies the rows that they wrote here. There is no evaluation while this region waits for its turn.
      */
     static ApiJob.Changed rolledOut(JobKey key, Done done, long beforeIndex) {
         StateView view = done.state().view();
         JobVersion own = version(key, done);
-        // Of a version that was superseded before it started, only the deployment is left.
+        // If the version was superseded before it started, only its deployment is left.
         long index = own != null
                 ? own.indexes().jobModifyIndex()
                 : view.deploymentsOfJob(key).stream()

@@ -75,7 +75,7 @@ public final class JobWrites {
 
     static final Field JOB_ID = Field.ofPath("JobID", "job");
     public static final Field POLICY_OVERRIDE = Field.warned("PolicyOverride", "Steppe has no Sentinel policies");
-    /** Of every request that {@link JobRequest} reads. */
+    /** The fields of every request that {@link JobRequest} reads. */
     private static final List<Field> JOB_FIELDS = List.of(Inputs.JOB, Field.text("Region"), Field.text("Namespace"));
 
     private static final List<Field> PRESERVATION_FIELDS =
