@@ -40,7 +40,10 @@ public record AclPolicy(String name, String description, String source, List<Acl
         return violation(true);
     }
 
-    /** The same, also for a region whose apply level is too low for a block {@code worker}. */
+    /**
+     * The first rule that the policy breaks; empty if none. Unless {@code knowsWorkers}, a {@code worker} block is
+     * invalid, as in a region whose apply level is too low for it.
+     */
     @Internal
     public String violation(boolean knowsWorkers) {
         String violation = AclNames.violation(name, description);

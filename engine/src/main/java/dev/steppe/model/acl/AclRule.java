@@ -63,7 +63,7 @@ public record AclRule(Scope scope, String label, String path, String level, List
         return new AclRule(Scope.NODE, nodeIds, "", RUN, List.of());
     }
 
-    /** Whether this is a block {@code worker}: one of the scope {@code NODE} with a label. */
+    /** Whether this is a {@code worker} block: a block of the scope {@code NODE} with a label. */
     @Internal
     public boolean namesWorkers() {
         return scope == Scope.NODE && !label.isEmpty();
@@ -78,7 +78,7 @@ public record AclRule(Scope scope, String label, String path, String level, List
         return level.equals(DENY) || capabilities.contains(DENY);
     }
 
-    /** The listed capabilities, those of the level, and those that they include. */
+    /** The listed capabilities, the capabilities that these include, and the capabilities of the level. */
     public Set<Capability> granted() {
         Set<Capability> granted = new LinkedHashSet<>();
         for (String word : capabilities) {
@@ -107,7 +107,7 @@ public record AclRule(Scope scope, String label, String path, String level, List
                 : "invalid block worker \"" + label + "\": give it only the policy \"run\" or \"deny\"";
     }
 
-    /** The same for a region that knows no block {@code worker}. */
+    /** Which rule the block breaks in a region that knows no {@code worker} blocks; empty if none. */
     String violationWithoutWorkers() {
         String block = scope.word() + (label.isEmpty() ? "" : " \"" + label + "\"");
         if (scope.hasLabel() ? !AclNames.isName(label, "-_*") : !label.isEmpty()) {

@@ -40,7 +40,7 @@ public record AclToken(String accessorId, String secretHash, Spec spec, long cre
             return new Spec(name, true, false, List.of(), List.of());
         }
 
-        /** The same for all regions. */
+        /** A copy that is valid in all regions. */
         public Spec global() {
             return new Spec(name, isManagement, true, policies, roleIds);
         }

@@ -125,12 +125,12 @@ public enum Capability {
         return scope;
     }
 
-    /** As a policy lists it; empty if only a level grants it. */
+    /** The name of the capability as a policy lists it; empty if only a level grants it. */
     public String word() {
         return word;
     }
 
-    /** Null if blocks of {@code scope} have no such capability. */
+    /** The capability with this name; null if blocks of {@code scope} have no such capability. */
     static @Nullable Capability of(Scope scope, String word) {
         for (Capability capability : values()) {
             if (capability.scope == scope && !word.isEmpty() && capability.word.equals(word)) {

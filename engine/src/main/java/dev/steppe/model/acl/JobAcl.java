@@ -3,10 +3,12 @@ package dev.steppe.model.acl;
 import dev.steppe.base.Api;
 import dev.steppe.base.Required;
 
-/** The tasks to which a policy is attached. Names match exactly; those at the end may be empty, and then match all. */
+/**
+ * The tasks to which a policy is attached. Names match exactly; trailing names may be empty, and then match everything.
+ */
 @Api
 public record JobAcl(String namespace, String jobId, String group, String task) {
-    /** Of a policy that is attached to no task. */
+    /** The value for a policy that is attached to no task. */
     public static final JobAcl NONE = new JobAcl("", "", "", "");
 
     /** Refuses null. */
@@ -25,7 +27,7 @@ public record JobAcl(String namespace, String jobId, String group, String task) 
                 && (task.isEmpty() || task.equals(identity.task()));
     }
 
-    /** Which name is missing before another; empty if none. */
+    /** A message if a name is set while the name before it is empty; otherwise empty. */
     public String violation() {
         if (namespace.isEmpty() && !jobId.isEmpty()) {
             return "namespace must be set to set job ID";

@@ -57,7 +57,7 @@ public final class Rights {
             return !denies && capabilities.contains(capability);
         }
 
-        /** With the lengths of its texts, so that no label can imitate other grants. */
+        /** Appends the grant with the lengths of its texts, so that no label can imitate other grants. */
         void appendTo(StringBuilder text) {
             text.append(label.length())
                     .append(':')
@@ -78,7 +78,7 @@ public final class Rights {
         }
     }
 
-    /** Of globs that are equally close, one that denies comes first. */
+    /** Orders grants by how closely they match. Among equally close globs, a denying glob comes first. */
     private static final Comparator<Grant> CLOSEST_FIRST = Comparator.comparing(Grant::isGlob)
             .thenComparingInt(grant -> -grant.literalLength())
             .thenComparing(grant -> !grant.denies());
@@ -159,12 +159,14 @@ public final class Rights {
         return status;
     }
 
-    /** Null unless the status is {@code VALID} or {@code EXPIRED}, and for a workload identity. */
+    /**
+     * The sender's token; null unless the status is {@code VALID} or {@code EXPIRED}, and null for a workload identity.
+     */
     public @Nullable AclToken token() {
         return token;
     }
 
-    /** Null unless the secret is a valid workload identity. */
+    /** The sender's workload identity; null unless the secret is a valid workload identity. */
     public @Nullable WorkloadIdentity workload() {
         return workload;
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TemplateRights(
         boolean isEnforced, boolean isStrict, @Nullable List<AclPolicy> attached) {
-    /** Of a region without ACLs. */
+    /** The rights of templates in a region without ACLs. */
     public static final TemplateRights OPEN = new TemplateRights(false, false, List.of());
 
     /** Whether a task may read a variable, and why. */

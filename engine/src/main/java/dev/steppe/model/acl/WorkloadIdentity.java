@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The task that a verified token stands for.
  *
- * @param jobId for a dispatched or periodic job that of its parent
- * @param allocationId as users know it
+ * @param jobId the id of the job; for a dispatched or periodic job, the id of its parent
+ * @param allocationId the id of the allocation, in the form that users see
  * @param expirationTimeMs wall clock; 0 = the token is valid as long as its allocation
  */
 @Api

@@ -83,18 +83,23 @@ public enum ApplyRule {
     ROLLOUTS_WAIT_FOR_DEPLOYMENTS_ONLY(1),
 
     /**
-     * A version that is staged covers the one that was staged before it, and uncovers it if it is withdrawn. Before, it
-     * replaced it, so that a refused submission ended the rollout that was under way.
+     * A newly staged version hides the version that was staged before it, which is staged again if the new version is
+     * withdrawn. Before, the new version replaced the earlier version, so that a refused submission ended the rollout
+     * that was under way.
      */
     STAGED_VERSIONS_COVER(1),
 
     /**
-     * A region registers the version of a rollout once, and gives its number to no other. Before, a repeated request
-     * registered it again if it had failed or had been withdrawn meanwhile, and so could another rollout.
+     * A region registers the version of a rollout once, and never reuses its number. Before, a repeated request
+     * registered the version again if it had failed or had been withdrawn meanwhile, and another rollout could reuse
+     * the number.
      */
     ROLLOUTS_ARE_STAGED_ONCE(1),
 
-    /** An operator may also pause a region that waits for its turn, or for the others. Before, only a running one. */
+    /**
+     * An operator may also pause a region that waits for its turn, or for the other regions. Before, only a running
+     * region could be paused.
+     */
     WAITING_REGIONS_MAY_PAUSE(1),
 
     /**
@@ -124,7 +129,7 @@ public enum ApplyRule {
     /** One entry may have the reports of several nodes. Before, each node had an entry of its own. */
     REPORTS_SHARE_ENTRIES(1),
 
-    /** Operators may say which versions are stable. Before, the command is refused. */
+    /** Operators may mark versions as stable. Before, the command is refused. */
     OPERATORS_MARK_VERSIONS(1),
 
     /** Whoever starts a child of a parameterized job may choose its name. Before, the command is refused. */
@@ -137,8 +142,8 @@ public enum ApplyRule {
     SUBMISSIONS_SHARE_ENTRIES(1),
 
     /**
-     * A command may carry key-value rows that are written only if it is accepted, and a version that is made of another
-     * one keeps its source. Before, such rows had an entry of their own.
+     * A command may carry key-value rows that are written only if it is accepted, and a version that is derived from
+     * another version keeps its source. Before, such rows had an entry of their own.
      */
     COMMANDS_COMMIT_TOGETHER(2),
 
@@ -203,8 +208,8 @@ public enum ApplyRule {
     COLLECTED_NODES_LOSE_SHUTDOWNS(2),
 
     /**
-     * What the allocations of a plan share enters the state's hash once, and plain jobs and evaluations enter it as
-     * columns. Before, each row is hashed as a whole record.
+     * The values that the allocations of a plan share enter the state's hash once, and plain jobs and evaluations enter
+     * it as columns. Before, each row is hashed as a whole record.
      */
     HASHES_SHAPES(2),
 
@@ -256,9 +261,9 @@ public enum ApplyRule {
     /**
      * The leader creates the evaluations that jobs lack, and the state records which jobs are older than this rule.
      * Before, an evaluation has no such trigger, the start of an allocation never evaluates its job, and the end of an
-     * outdated one, or of one that kept a system job from other nodes, does so only like any other end. A stopped
-     * allocation may begin to shut down on a node that was removed and has registered again, where nothing evaluates
-     * its loss.
+     * outdated allocation, or of an allocation that kept a system job from other nodes, is treated like any other end.
+     * A stopped allocation may begin to shut down on a node that was removed and has registered again, where nothing
+     * evaluates its loss.
      */
     LEADERS_SWEEP_JOBS(3),
 
@@ -311,10 +316,13 @@ public enum ApplyRule {
 
     /**
      * The latest evaluation that an operator requested for a system job is not collected, as planners replace crashed
-     * allocations only after such a request. Before, it was.
+     * allocations only after such a request. Before, that evaluation was collected.
      */
     REQUESTS_OF_SYSTEM_JOBS_STAY(3),
-    /** The authoritative region records what it withdraws, and other regions report how far they have followed. */
+    /**
+     * The authoritative region records the objects that it withdraws, and other regions report the progress of their
+     * replication.
+     */
     RECORDS_WITHDRAWALS(3),
     /** Allocations hold named amounts of their nodes and of the region's limits. Before, such meta has no effect. */
     AMOUNTS_HAVE_NAMES(3),
@@ -327,7 +335,10 @@ public enum ApplyRule {
      * the time of the last status, which a hold does not change.
      */
     ROLLOUTS_KEEP_HISTORY(3),
-    /** A node that registers with less than it had evicts what no longer fits. Before, it stays overcommitted. */
+    /**
+     * A node that registers with less capacity than it had evicts the allocations that no longer fit. Before, the node
+     * stays overcommitted.
+     */
     SHRUNK_NODES_EVICT(3),
     /**
      * Only a change of what the tasks of a group do repeats its finished work, and a new version of a sysbatch job
@@ -336,12 +347,13 @@ public enum ApplyRule {
      */
     ONLY_CHANGED_WORK_REPEATS(4),
     /**
-     * The losses of a name are counted if its group bounds them, and a sysbatch job replaces a lost allocation on a
-     * ready node. Before, such a bound has no effect, and lost sysbatch work is left undone.
+     * The losses of an allocation name are counted if its group bounds them, and a sysbatch job replaces a lost
+     * allocation on a ready node. Before, such a bound has no effect, and lost sysbatch work is left undone.
      */
     LOSSES_ARE_BOUNDED(4),
     /**
-     * An allocation that is moved, or stopped on request, stores that reason. Before, its node is said to be drained.
+     * An allocation that is moved, or stopped on request, stores that reason. Before, the stored reason is that its
+     * node is drained.
      */
     MIGRATIONS_NAME_THEIR_CAUSE(4),
 
@@ -359,7 +371,10 @@ public enum ApplyRule {
      * change an outcome. Before, such a report has only the effect of its client status.
      */
     ALLOCATIONS_HAVE_OUTCOMES(4),
-    /** The settings that the meta of a dispatch spells are checked like those of a submission. Before, any pass. */
+    /**
+     * The settings that the meta of a dispatch spells are checked like those of a submission. Before, they are not
+     * checked.
+     */
     DISPATCHED_SETTINGS_ARE_CHECKED(4),
     /** The leader has allocations stopped that run beyond their time limits. Before, the command is refused. */
     SERVERS_ENFORCE_TIME_LIMITS(4),
@@ -380,8 +395,8 @@ public enum ApplyRule {
     SETTINGS_CHANGE_IN_PLACE(4),
     /**
      * A node whose size a client detects evicts only for a loss that was configured or confirmed, and an update in
-     * place there does not ask again for the drivers, devices and networks that the allocation uses, nor for the
-     * attributes of Consul and drivers that it was placed by. Before, whatever a probe missed was lost.
+     * place there does not check again for the drivers, devices and networks that the allocation uses, nor for the
+     * attributes of Consul and drivers that it was placed by. Before, every part that a probe missed counted as lost.
      */
     UNCONFIRMED_LOSSES_EVICT_NOTHING(4),
     /**
@@ -421,7 +436,8 @@ public enum ApplyRule {
     STOPS_SHARE_ENTRIES(4),
     /**
      * An evaluation that is older than its job's current version passes on the priority and type of that version.
-     * Before, it passes on its own, and so an old follow-up undoes an edit of the priority while the job waits.
+     * Before, it passes on its own priority and type, and so an old follow-up undoes an edit of the priority while the
+     * job waits.
      */
     SUCCESSORS_FOLLOW_EDITS(4),
     /**
@@ -430,14 +446,14 @@ public enum ApplyRule {
      */
     RETURNED_ENDS_ARE_EVALUATED(4),
     /**
-     * Three more reports evaluate their job: that an outdated allocation with a predecessor is healthy, any on a system
-     * allocation that an operator has stopped, and the end of a system allocation on a closed node during a deployment.
-     * Before, only the sweep finds what these reports change.
+     * Three more reports evaluate their job: a report that an outdated allocation with a predecessor is healthy, any
+     * report on a system allocation that an operator has stopped, and the end of a system allocation on a closed node
+     * during a deployment. Before, only the sweep finds what these reports change.
      */
     DECISIVE_REPORTS_ARE_EVALUATED(4),
     /**
-     * Pausing the deployment of a gang that waits evaluates it, since the rest may fit without the new version's
-     * allocations. Before, only resuming does.
+     * Pausing the deployment of a waiting gang evaluates the job, since the rest of the gang may fit without the new
+     * version's allocations. Before, only resuming does.
      */
     PAUSED_GANGS_ARE_EVALUATED(4),
     /**
@@ -451,16 +467,19 @@ public enum ApplyRule {
      */
     ENTRIES_ARE_BOUNDED(5),
     /**
-     * A region rolls a failed version back although a later one is staged, which then gets a higher number there, and
-     * also if only allocations of an earlier version differ from the stable one. Before, it stays on them.
+     * A region rolls a failed version back although a later version is staged; the staged version then gets a higher
+     * number in that region. The region also rolls back if the failed version has the stable spec, but allocations of a
+     * third version remain. Before, it rolls back in neither case.
      */
     WAITING_REGIONS_ROLL_BACK(5),
     /**
-     * Only clocks order a stop and a version whose rollout has deferred the stop's region. Before, none was deferred.
+     * If the rollout of a version has deferred the region that sends a global stop, only their times decide whether the
+     * version is newer than the stop. Before, no region was deferred.
      */
     DEFERRED_REGIONS_STOP_BY_TIME(5),
     /**
-     * A version that was given up in a rollout fills its free names with the stable version. Before, they stay free.
+     * If a version was given up in a rollout, its missing allocations are placed in the stable version. Before, they
+     * stay missing.
      */
     HALTED_VERSIONS_KEEP_THEIR_COUNT(5),
     /**
@@ -472,8 +491,8 @@ public enum ApplyRule {
     POLICIES_NAME_WORKERS(5),
     /**
      * In a job of several regions, a rollback goes on after its deployment has failed, an abandoned version is rolled
-     * back without {@code auto_revert}, and a version that has passed at count 0 is tried when it is scaled. Before,
-     * the region stays on these versions.
+     * back without {@code auto_revert}, and a version whose deployment succeeded at count 0 is deployed again when it
+     * is scaled. Before, the region stays on these versions.
      */
     REGIONS_RETURN_TO_WHAT_SERVED(5),
     /**
@@ -488,7 +507,7 @@ public enum ApplyRule {
     ENDS_ARE_NOT_LOST(5),
     /**
      * A failed allocation is not stopped if the placement that reschedules it is refused. Before, it is stopped, and
-     * its name is filled like a new one, with all its attempts left.
+     * its replacement counts as a new allocation, with all its attempts left.
      */
     REFUSED_RETRIES_KEEP_THEIR_COUNT(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
@@ -499,8 +518,9 @@ public enum ApplyRule {
      */
     LEADERS_DECIDE(5),
     /**
-     * A plan stops a serving replica only if its group can still spare it, the leader takes moves from phase to phase,
-     * and a drain moves services. Before, apply decides about moves, and drains and updates each have their own count.
+     * A plan stops a serving replica only if its group can still spare it, the leader advances moves from phase to
+     * phase, and a drain moves services. Before, apply decides about moves, and drains and updates each have their own
+     * count.
      */
     REPLICAS_SHARE_ONE_BUDGET(5),
     /**

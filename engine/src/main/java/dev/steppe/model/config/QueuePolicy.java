@@ -10,7 +10,9 @@ public final class QueuePolicy {
     /** The longest time that can be set: a year. */
     public static final long TIME_MAX_MS = ReservationConfig.AFTER_MAX_MS;
 
-    /** By present shares, then by age. Regions that were created by a release without a policy have this. */
+    /**
+     * Orders jobs by present shares, then by age. Regions that were created by a release without a policy have this.
+     */
     public static final QueuePolicy NONE = builder().build();
 
     /**

@@ -51,7 +51,7 @@ public final class TimeLimitPolicy {
         return defaultLimitMs;
     }
 
-    /** A job with a higher limit is refused; 0 = any limit is allowed, and so is none. */
+    /** A job with a higher limit is refused; 0 = a job may have any limit, or no limit. */
     public long maxLimitMs() {
         return maxLimitMs;
     }

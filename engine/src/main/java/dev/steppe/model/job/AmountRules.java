@@ -8,7 +8,7 @@ import java.util.SortedMap;
 /** The rules for the names and values of {@linkplain NamedAmounts named amounts}. Stateless, any thread. */
 @Internal
 public final class AmountRules {
-    /** The most names of a node, a group or a quota. */
+    /** The most named amounts that a node, a group or a quota may have. */
     public static final int NAMES_MAX = 128;
 
     private static final int NAME_MAX_CHARS = 64;
@@ -56,7 +56,7 @@ public final class AmountRules {
         return amount < 0 || amount > NamedAmounts.MAX ? "write a whole number from 0 to " + NamedAmounts.MAX : "";
     }
 
-    /** -1 unless the text is a decimal number that is short enough. */
+    /** Parses a decimal number; -1 if the text is no number, or has too many digits. */
     public static long parse(String text) {
         String digits = text.strip();
         boolean isNumber = !digits.isEmpty() && digits.length() <= DIGITS_MAX;

@@ -117,7 +117,7 @@ final class ConditionRules {
         }
     }
 
-    /** A target that must have a value on some node. */
+    /** Checks that a target can have a value on some node. */
     void target(FieldPath field, String target) {
         String violation = conditions.ofTarget(target);
         if (!violation.isEmpty()) {

@@ -87,17 +87,17 @@ public final class Coordination {
         return afterEnd.ids;
     }
 
-    /** As it was set; {@link MemberLoss#of} also considers whether the job is a gang. */
+    /** The reaction to a lost member as it was set; {@link MemberLoss#of} also considers whether the job is a gang. */
     public MemberLoss onMemberLoss() {
         return onMemberLoss;
     }
 
-    /** As it was set; {@link Topology#of} also considers whether the job is a gang. */
+    /** The topology as it was set; {@link Topology#of} also considers whether the job is a gang. */
     public Topology topology() {
         return topology;
     }
 
-    /** The same, but awaiting exactly these jobs in this way; an empty list removes the dependencies. */
+    /** A copy that awaits exactly these jobs in this way; an empty list removes the dependencies. */
     public Coordination with(Dependency kind, List<String> ids) {
         Ids given = Ids.of(Required.list("ids", ids));
         return Required.value("kind", kind) == Dependency.SUCCESS
@@ -105,17 +105,17 @@ public final class Coordination {
                 : with(afterSuccess, given, onMemberLoss, topology);
     }
 
-    /** The same with another reaction to a lost member. */
+    /** A copy with another reaction to a lost member. */
     public Coordination with(MemberLoss reaction) {
         return with(afterSuccess, afterEnd, Required.value("reaction", reaction), topology);
     }
 
-    /** The same with another topology. */
+    /** A copy with another topology. */
     public Coordination with(Topology newTopology) {
         return with(afterSuccess, afterEnd, onMemberLoss, Required.value("newTopology", newTopology));
     }
 
-    @SuppressWarnings("ReferenceEquality") // Only saves an object.
+    @SuppressWarnings("ReferenceEquality") // The comparison only saves an object.
     private Coordination with(Ids success, Ids end, MemberLoss reaction, Topology newTopology) {
         return success == afterSuccess && end == afterEnd && reaction == onMemberLoss && newTopology == topology
                 ? this

@@ -29,7 +29,9 @@ public final class HeapSize {
 
     private HeapSize() {}
 
-    /** An array of so many bytes, with the part of its region that arrays of this length leave unused. */
+    /**
+     * The size of an array of so many bytes, with the part of its G1 region that arrays of this length leave unused.
+     */
     public static long ofArray(long lengthBytes) {
         long bytes = ARRAY_BYTES + lengthBytes;
         if (bytes < REGION_BYTES / 32) {
@@ -79,7 +81,7 @@ public final class HeapSize {
         return bytes;
     }
 
-    /** Without the names, which are shared. */
+    /** The size of the amounts without their names, which are shared. */
     public static long of(NamedAmounts amounts) {
         return amounts.isEmpty() ? 0 : SMALL_RECORD_BYTES + 2 * ARRAY_BYTES + 12L * amounts.size();
     }
@@ -96,7 +98,7 @@ public final class HeapSize {
                 + ofTexts(coordination.afterEnd());
     }
 
-    /** A job that shares nothing with others, without its key. */
+    /** The size of a job that shares nothing with other jobs, without its key. */
     public static long of(Job job) {
         return withoutGroups(job) + ofGroups(job);
     }

@@ -87,8 +87,9 @@ public final class Interpolation {
     }
 
     /**
-     * {@code next}, the copy of another version, with the counts to which the groups of {@code before} were scaled. A
-     * group whose count was changed in the job itself has that count, and every group stays within its scaling block.
+     * Returns {@code next}, the copy of another version, with the counts to which the groups of {@code before} were
+     * scaled. A group whose count was changed in the job itself has that count, and every group stays within its
+     * scaling block.
      */
     public static Job keepingScale(Job before, Job next) {
         Multiregion multiregion = next.multiregion();
@@ -114,7 +115,7 @@ public final class Interpolation {
 
     /**
      * What {@code copy} would be as the version after {@code before}: equal to it if the submission has not changed.
-     * For plans; a rollout makes its copies anew.
+     * The preview of a submission uses this; a rollout makes its copies anew.
      */
     public static Job successor(Job before, Job copy) {
         Job scaled = keepingScale(before, copy);

@@ -62,8 +62,8 @@ public record Job(
     public static final String ALL_POOL = "all";
 
     /**
-     * For readers of stored jobs. Takes ordered copies. A setting that {@code meta} spells overrides that of
-     * {@code coordination}; null has none.
+     * The constructor for readers of stored jobs. Takes ordered copies. A setting that {@code meta} spells overrides
+     * that of {@code coordination}; null stands for {@link Coordination#NONE}.
      */
     public Job(
             JobKey key,
@@ -208,7 +208,7 @@ public record Job(
         return count;
     }
 
-    /** The same as {@link #of} for work that ends: each allocation runs until it succeeds. */
+    /** A job like that of {@link #of}, for work that ends: each allocation runs until it succeeds. */
     public static Job batch(String id, TaskGroup... groups) {
         return of(id, groups).withType(JobType.BATCH);
     }
@@ -226,7 +226,10 @@ public record Job(
         return instance(newKey, newName, settings().withEntries("Job.meta", newMeta), coordination);
     }
 
-    /** The same for readers of bytes and documents: the job has only the coordination that {@code wholeMeta} spells. */
+    /**
+     * Like {@link #instance(JobKey, String, SortedMap)}, for readers of bytes and documents: the job has only the
+     * coordination that {@code wholeMeta} spells.
+     */
     @Internal
     @SuppressWarnings("ReferenceEquality") // Only saves reading the same spelling again.
     public Job instanceAsSpelled(JobKey newKey, String newName, SortedMap<String, String> wholeMeta) {
@@ -357,7 +360,7 @@ public record Job(
         return groups.size() == 1 && groups.get(0).count() > 1 && hasHandler();
     }
 
-    /** Both in one copy, for each job that is launched or loaded. */
+    /** Replaces opaque fields and lineage in one copy, because this is done for each job that is launched or loaded. */
     @Internal
     public Job withOpaqueAndLineage(Opaque newOpaque, Lineage newLineage) {
         return toBuilder().opaque(newOpaque).lineage(newLineage).build();

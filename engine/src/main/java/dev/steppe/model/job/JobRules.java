@@ -38,7 +38,7 @@ public final class JobRules {
 
     /** Most allocations of an all-at-once job: its plan is one log entry. */
     public static final int ALL_AT_ONCE_MAX = 10_000;
-    /** The same within narrower bounds than {@link Bounds#WIDEST}. */
+    /** Most allocations of an all-at-once job within narrower bounds than {@link Bounds#WIDEST}. */
     public static final int ALL_AT_ONCE_NARROW_MAX = 4_096;
     /** Most cron expressions of a job. */
     static final int CRONS_MAX = 32;
@@ -47,7 +47,7 @@ public final class JobRules {
 
     /** The lowest priority of a job or an evaluation. */
     public static final int PRIORITY_MIN = 1;
-    /** The highest. */
+    /** The highest priority of a job or an evaluation. */
     public static final int PRIORITY_MAX = 100;
 
     // Checked for each job, also if its template is known.
@@ -62,7 +62,7 @@ public final class JobRules {
     private final JobProblems problems;
     private final ConditionRules conditions;
 
-    /** Which names and bounds are valid. Apply chooses by the level of its region; all others take the widest. */
+    /** Which names and bounds are valid. Apply chooses by the level of its region; all other callers use the widest. */
     public enum Bounds {
         /** Names have only ASCII letters, digits and a few signs. */
         NARROW,
@@ -71,7 +71,10 @@ public final class JobRules {
          * may be equal, and a scaling block may allow more than a group can have.
          */
         WIDE,
-        /** The same with larger all-at-once jobs, and only the size of the whole job bounds a list of dependencies. */
+        /**
+         * Like {@link #WIDE}, with larger all-at-once jobs, and only the size of the whole job bounds a list of
+         * dependencies.
+         */
         WIDEST
     }
 
@@ -87,20 +90,23 @@ public final class JobRules {
         return check(job, ImpossibleConditions.NONE);
     }
 
-    /** The same, plus the conditions that {@code conditions} finds impossible. */
+    /** The rules that {@code job} violates, plus the conditions that {@code conditions} finds impossible. */
     public static List<JobProblem> check(Job job, ImpossibleConditions conditions) {
         return check(job, conditions, new ValidJobs());
     }
 
     /**
-     * The same, faster for jobs with the template of a job in {@code valid}, to which valid jobs are added. Pass the
-     * same {@code conditions} each time.
+     * Like {@link #check(Job, ImpossibleConditions)}, but faster for jobs with the template of a job in {@code valid},
+     * to which valid jobs are added. Pass the same {@code conditions} each time.
      */
     public static List<JobProblem> check(Job job, ImpossibleConditions conditions, ValidJobs valid) {
         return check(job, conditions, valid, Bounds.WIDEST);
     }
 
-    /** The same within {@code bounds}, which may only widen between calls with the same {@code valid}. */
+    /**
+     * Like {@link #check(Job, ImpossibleConditions, ValidJobs)}, within {@code bounds}, which may only widen between
+     * calls with the same {@code valid}.
+     */
     public static List<JobProblem> check(Job job, ImpossibleConditions conditions, ValidJobs valid, Bounds bounds) {
         Job sibling = valid.siblingOf(job);
         if (sibling != null && (isRenamed(sibling, job) || hasValidOwnFields(job, bounds))) {
@@ -114,7 +120,7 @@ public final class JobRules {
         rules.counts();
         rules.volume();
         List<JobProblem> problems = rules.problems.problems();
-        // The own fields of another job may take the other half.
+        // The other half of the limit is left for the own fields of a later job with this template.
         if (problems.isEmpty() && rules.problems.textBytes() < TEXTS_MAX_BYTES / 2) {
             valid.add(job);
         }
@@ -123,7 +129,7 @@ public final class JobRules {
 
     /**
      * Whether {@code job} is known to be valid if a job of its template ({@link Job#hasTemplateOf}) was, with less than
-     * half of {@link #TEXTS_MAX_BYTES}. If not, {@link #check} has the problems, if there are any.
+     * half of {@link #TEXTS_MAX_BYTES}. If not, {@link #check} finds any problems.
      */
     public static boolean hasValidOwnFields(Job job, Bounds bounds) {
         JobRules rules = new JobRules(job, ImpossibleConditions.NONE, bounds);

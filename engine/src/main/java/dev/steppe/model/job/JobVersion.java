@@ -45,7 +45,7 @@ public record JobVersion(
      * @param placementIndex last entry in which a plan changed allocations of the job, compared when plans are verified
      */
     public record Indexes(long createIndex, long modifyIndex, long jobModifyIndex, long placementIndex) {
-        /** The same after entry {@code index} changed the row, but neither its spec nor allocations. */
+        /** These indexes after entry {@code index} changed the row, but neither its spec nor allocations. */
         public Indexes modifiedBy(long index) {
             return new Indexes(createIndex, index, jobModifyIndex, placementIndex);
         }

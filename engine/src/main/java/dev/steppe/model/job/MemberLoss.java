@@ -5,12 +5,12 @@ package dev.steppe.model.job;
  * node ({@code engine/docs/jobs/all-at-once.md#losing-a-member}).
  */
 public enum MemberLoss {
-    /** They keep running, and only the member is replaced. The default. */
+    /** The other allocations keep running, and only the member is replaced. The default. */
     REPLACE("replace"),
-    /** They are stopped, and the gang starts again as a whole. */
+    /** The other allocations are stopped, and the gang starts again as a whole. */
     RESTART("restart");
 
-    /** The key that spells it in the meta of a job. */
+    /** The key that spells this setting in the meta of a job. */
     public static final String META_KEY = "steppe_on_member_loss";
 
     private final String text;
@@ -24,7 +24,7 @@ public enum MemberLoss {
         return text;
     }
 
-    /** What the job asks for. */
+    /** The reaction that applies to the job; {@link #REPLACE} unless the job is a gang. */
     public static MemberLoss of(Job job) {
         return job.isGang() ? job.coordination().onMemberLoss() : REPLACE;
     }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * <p>As a map, it has the labels and the spellings of the settings that 1.1 has released, exactly as a user wrote them.
- * Later settings are no entries. They count all the same when two instances of this class are compared, so that records
- * which differ in any setting are unequal.
+ * Later settings are not entries of the map. They still count when two instances of this class are compared, so that
+ * records which differ in any setting are unequal.
  */
 @Internal
 public final class Meta extends ArraySortedMap<String> {
@@ -50,7 +50,7 @@ public final class Meta extends ArraySortedMap<String> {
     }
 
     /**
-     * The same with another value of a setting.
+     * A copy with another value of a setting.
      *
      * @throws IllegalArgumentException if the value is invalid
      */
@@ -67,14 +67,18 @@ public final class Meta extends ArraySortedMap<String> {
         return new Meta(set, OrderedCopy.of(entries), fields.with(setting.field(), value));
     }
 
-    /** The same for bytes that are no entry. All bytes are valid, so they are not spelled. */
+    /**
+     * A copy with another value of a setting that holds bytes and is not an entry of the map. All bytes are valid, so
+     * they are not spelled.
+     */
     public Meta withBytes(Setting<Opaque> setting, Opaque value) {
         return new Meta(set, this, fields.with(setting.field(), value));
     }
 
     /**
-     * The same with the value of a released component, as far as no entry has its keys. An invalid value is spelled
-     * too, for the rules of submission to refuse. Allocates nothing if there is nothing to add.
+     * A copy with the value of a component of the released record; an existing entry with the same key takes
+     * precedence. An invalid value is spelled too, for the rules of submission to refuse. Allocates nothing if there is
+     * nothing to add.
      */
     public <T> Meta withComponent(Setting<T> setting, T value) {
         if (value.equals(valueOf(setting)) || value.equals(setting.field().defaultValue())) {
@@ -85,7 +89,10 @@ public final class Meta extends ArraySortedMap<String> {
         return entries.size() == size() ? this : withEntries("meta", entries);
     }
 
-    /** The same without a valid spelling that would override {@code value}, which a released component is to have. */
+    /**
+     * A copy without the valid entries that would override {@code value}, the new value of a component of the released
+     * record.
+     */
     public <T> Meta clearedFor(Setting<T> setting, T value) {
         if (valueOf(setting).equals(Required.value(setting.name(), value))) {
             return this;
@@ -97,7 +104,7 @@ public final class Meta extends ArraySortedMap<String> {
         return withEntries("meta", entries);
     }
 
-    /** The meta with exactly these entries. The settings that are no entries stay as they are. */
+    /** The meta with exactly these entries. The settings that are not entries of the map stay as they are. */
     public Meta withEntries(String what, SortedMap<String, String> given) {
         Fields hidden = hidden();
         return given instanceof Meta other && other.set == set && other.hidden().equals(hidden)
@@ -161,7 +168,7 @@ public final class Meta extends ArraySortedMap<String> {
         return new Stored(labels, tagged);
     }
 
-    /** The same without the settings that a reader of {@code level} could not decode. */
+    /** A copy without the settings that a reader of {@code level} could not decode. */
     Meta readableAt(int level) {
         Fields hidden = hidden();
         return hidden.firstAbove(level) == null ? this : set.of(this, hidden.only(field -> field.level() <= level));
@@ -182,7 +189,7 @@ public final class Meta extends ArraySortedMap<String> {
         return false;
     }
 
-    /** The settings that are no entries. Allocates nothing if there are none. */
+    /** The settings that are not entries of the map. Allocates nothing if there are none. */
     Fields hidden() {
         Fields hidden = Fields.NONE;
         for (int i = fields.isEmpty() ? set.all().size() : 0; i < set.all().size(); i++) {

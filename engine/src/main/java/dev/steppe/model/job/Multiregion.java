@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param strategy how a new version moves over the regions
  * @param regions at least one, in rollout order, names unique
- * @param replaced what the submission had where this copy of one region has other values; null in the submission, and
- *     in copies that release e3bee49 made
+ * @param replaced the values of the submission that the copy of a region has replaced; null in the submission, and in
+ *     copies that release e3bee49 made
  * @param unscaledCounts in the copy of a region: the counts that scaled groups had before they were scaled, by group
  */
 public record Multiregion(
@@ -53,12 +53,15 @@ public record Multiregion(
         return strategy.isBasic() && replaced == null && unscaledCounts.isEmpty();
     }
 
-    /** The same as a copy that replaced these values of its submission; null if that is not known. */
+    /**
+     * The block for a region's copy of the job that replaced these values of the submission; null = the values are not
+     * known.
+     */
     public Multiregion withReplaced(@Nullable Replaced newReplaced) {
         return new Multiregion(strategy, regions, newReplaced, unscaledCounts);
     }
 
-    /** The same with these counts of scaled groups before they were scaled. */
+    /** A copy with the counts that scaled groups had before they were scaled. */
     public Multiregion withUnscaledCounts(SortedMap<String, Integer> newCounts) {
         return new Multiregion(strategy, regions, replaced, newCounts);
     }
@@ -93,7 +96,7 @@ public record Multiregion(
     }
 
     /**
-     * The overrides of one name of the region.
+     * The values that one region overrides.
      *
      * @param name name of the region
      * @param count the count of every group whose own count is 0

@@ -2,13 +2,13 @@ package dev.steppe.model.job;
 
 /** The characters that the names in a job may have. */
 enum NameKind {
-    /** Of a namespace, node pool or region. */
+    /** The name of a namespace, node pool or region. */
     PLAIN(false, false, ""),
     TIME_ZONE(true, false, ""),
     JOB(true, true, " "),
-    /** Of a group, port or volume. */
+    /** The name of a group, port or volume. */
     LABEL(false, true, ""),
-    /** Becomes the name of a directory. */
+    /** The name of a task, which becomes the name of a directory. */
     TASK(false, true, "/\\");
 
     private static final boolean[] IS_PLAIN = plainCharacters();

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whole amounts by names of one's own, such as bandwidth or licences ({@code engine/docs/jobs/amounts.md}). A name that
- * is missing has the amount 0. Immutable.
+ * Whole amounts with user-defined names, such as bandwidth or licences ({@code engine/docs/jobs/amounts.md}). A name
+ * that is missing has the amount 0. Immutable.
  */
 public final class NamedAmounts {
     /** 0 of everything. */
@@ -85,7 +85,7 @@ public final class NamedAmounts {
         return map;
     }
 
-    /** The number of amounts that are not 0; their positions follow their names. */
+    /** The number of amounts that are not 0; their positions are in the order of their names. */
     @Internal
     public int size() {
         return names.length;
@@ -101,7 +101,7 @@ public final class NamedAmounts {
         return amounts[position];
     }
 
-    /** The first name of which {@code need} has more than this, and more than 0; null if there is none. */
+    /** The first name whose amount in {@code need} is positive and exceeds the amount here; null if there is none. */
     @Internal
     public @Nullable String firstShortOf(NamedAmounts need) {
         for (int i = 0; i < need.names.length; i++) {

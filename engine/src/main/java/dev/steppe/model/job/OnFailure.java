@@ -2,7 +2,7 @@ package dev.steppe.model.job;
 
 /** Which other regions fail if one fails ({@code engine/docs/jobs/rollouts.md#failure-policies}). */
 public enum OnFailure {
-    /** The regions after it in the list. */
+    /** The regions after the failed region in the list. */
     DEFAULT(""),
     /** All regions. */
     FAIL_ALL("fail_all"),

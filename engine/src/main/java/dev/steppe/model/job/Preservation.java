@@ -23,7 +23,10 @@ public record Preservation(boolean counts, boolean resources) {
         return !counts && !resources;
     }
 
-    /** {@code submitted} with what it keeps of {@code current}, the specification in the region that takes it. */
+    /**
+     * {@code submitted} with what it keeps of {@code current}, the specification in the region that receives the
+     * submission.
+     */
     public Job apply(Job current, Job submitted) {
         Multiregion regions = submitted.multiregion();
         // Every region keeps its scaled counts through a submission whose own counts are unchanged.

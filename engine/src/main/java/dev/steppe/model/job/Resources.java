@@ -35,17 +35,17 @@ public record Resources(int cpuMhz, int memoryMb, int diskMb) {
         return new Resources(rounded(count * MHZ_PER_CORE), 0, 0);
     }
 
-    /** The same with this much memory, in MiB. */
+    /** A copy with this much memory, in MiB. */
     public Resources memoryMib(int mib) {
         return new Resources(cpuMhz, mib, diskMb);
     }
 
-    /** The same with this much memory, in GiB, such as 0.5. */
+    /** A copy with this much memory, in GiB, such as 0.5. */
     public Resources memoryGib(double gib) {
         return memoryMib(rounded(gib * MIB_PER_GIB));
     }
 
-    /** The same with this much disk, in GiB. */
+    /** A copy with this much disk, in GiB. */
     public Resources diskGib(double gib) {
         return new Resources(cpuMhz, memoryMb, rounded(gib * MIB_PER_GIB));
     }
@@ -82,7 +82,7 @@ public record Resources(int cpuMhz, int memoryMb, int diskMb) {
         return cpuMhz >= other.cpuMhz && memoryMb >= other.memoryMb && diskMb >= other.diskMb;
     }
 
-    /** The same with another amount of CPU. */
+    /** A copy with another amount of CPU. */
     public Resources withCpuMhz(int newCpuMhz) {
         return new Resources(newCpuMhz, memoryMb, diskMb);
     }

@@ -24,11 +24,14 @@ public record RolloutStrategy(
         Commit commit) {
     /** What becomes of a region that waits for others longer than the stall time. */
     public enum Waiting {
-        /** As the documentation says of the cause. */
+        /**
+         * The default. As {@code onStall}, only a pending region fails; as {@code onUnreachable}, the settings of the
+         * rollout watcher decide.
+         */
         DEFAULT(""),
-        /** It goes on waiting, until an operator decides. */
+        /** The region goes on waiting, until an operator decides. */
         HOLD("hold"),
-        /** It fails. */
+        /** The region fails. */
         FAIL("fail");
 
         private final String text;
@@ -108,12 +111,12 @@ public record RolloutStrategy(
         return equals(of(maxParallel, onFailure));
     }
 
-    /** The same with another number of regions at once. */
+    /** A copy with another number of regions at once. */
     public RolloutStrategy withMaxParallel(int newMaxParallel) {
         return new RolloutStrategy(newMaxParallel, onFailure, onStall, onUnreachable, bakeMs, approval, commit);
     }
 
-    /** The same with another failure policy. */
+    /** A copy with another failure policy. */
     public RolloutStrategy withOnFailure(OnFailure newOnFailure) {
         return new RolloutStrategy(maxParallel, newOnFailure, onStall, onUnreachable, bakeMs, approval, commit);
     }

@@ -17,16 +17,19 @@ import java.util.TreeMap;
  */
 @Internal
 public final class Setting<T> {
-    /** What every key begins with that spells a setting. */
+    /** The prefix of every key that spells a setting. */
     public static final String KEY_PREFIX = "steppe_";
 
     /** Which methods of the record show the spelling. */
     enum Shown {
-        /** None does. This holds for every setting that came after 1.1. */
+        /** No method shows the spelling. This holds for every setting that came after 1.1. */
         NOWHERE,
-        /** {@code meta()} does, as released. */
+        /** {@code meta()} shows the spelling, as in earlier releases. */
         IN_META,
-        /** {@code meta()} and {@code labels()} do, as released, and so a change counts as that of a label. */
+        /**
+         * {@code meta()} and {@code labels()} show the spelling, as in earlier releases, and so a change counts as the
+         * change of a label.
+         */
         AS_LABEL
     }
 
@@ -67,7 +70,7 @@ public final class Setting<T> {
         return path;
     }
 
-    /** What messages call it: its path in job files, or else its key. */
+    /** The name of the setting in messages: its path in job files, or else its key. */
     public String name() {
         return path.isEmpty() ? key : String.join(".", path);
     }
@@ -210,13 +213,13 @@ public final class Setting<T> {
             return this;
         }
 
-        /** For a setting that has no attribute in job files. */
+        /** Sets the meta key of a setting that has no attribute in job files. */
         Builder<T> spelled(String ownKey) {
             key = ownKey;
             return this;
         }
 
-        /** For the settings of 1.1 and before, which were stored as entries of the meta. */
+        /** Declares a setting of release 1.1 or before, which those releases stored as entries of the meta. */
         Builder<T> released(Shown where, String releasedKey) {
             shown = where;
             key = releasedKey;

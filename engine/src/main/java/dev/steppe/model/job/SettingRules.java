@@ -74,7 +74,10 @@ public final class SettingRules {
                 : "sets " + SpecSettings.HANDLER + ", which is for a plain batch job with one allocation; remove it";
     }
 
-    /** The rule that the dependencies break, to go on after the name of their field; empty if there is none. */
+    /**
+     * The rule that the dependencies break, as the rest of a message that begins with the name of their field; empty if
+     * there is none.
+     */
     public static String dependencyViolation(Job job) {
         List<String> awaited = Dependency.allOf(job);
         if (!awaited.isEmpty()
@@ -120,7 +123,10 @@ public final class SettingRules {
         return "";
     }
 
-    /** The rules for gangs word the refusals of a member loss, and level 4 has these words among its results. */
+    /**
+     * Whether this class checks the setting. The rules for gangs check the member loss instead, because the wording of
+     * their refusals is among the results of apply at level 4.
+     */
     private static boolean isCheckedHere(Setting<?> setting) {
         return !setting.equals(SpecSettings.ON_MEMBER_LOSS);
     }

@@ -121,7 +121,10 @@ public final class SettingSet {
         return new Meta(this, OrderedCopy.of(entries), withShown(tagged, labels, shown -> !tagged.has(shown.field())));
     }
 
-    /** The meta of these ordered entries, with the shown settings that they spell, and the others of {@code hidden}. */
+    /**
+     * The meta of these ordered entries, with the shown settings that they spell, and the other settings from
+     * {@code hidden}.
+     */
     Meta of(SortedMap<String, String> entries, Fields hidden) {
         return entries.isEmpty() && hidden.isEmpty()
                 ? empty
@@ -137,7 +140,7 @@ public final class SettingSet {
         return more;
     }
 
-    /** False if no key of {@code meta} spells a setting, as is the rule. Allocates nothing. */
+    /** False if no key of {@code meta} spells a setting, which is the usual case. Allocates nothing. */
     public static boolean mayHaveSettings(SortedMap<String, String> meta) {
         return !meta.isEmpty() && meta.lastKey().compareTo(Setting.KEY_PREFIX) >= 0;
     }

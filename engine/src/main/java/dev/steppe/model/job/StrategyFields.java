@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 @Internal
 public final class StrategyFields {
-    /** What the keys begin with among the settings of the rollout watcher. */
+    /** The prefix of the strategy's keys among the settings of the rollout watcher. */
     public static final String SETTING_PREFIX = "strategy_";
 
     /** No field is given. */
@@ -36,7 +36,7 @@ public final class StrategyFields {
     private static final int DIGITS_MAX_COUNT = 9;
 
     private final String prefix;
-    /** By the name of the field. */
+    /** The given values, by the name of their field. */
     private final SortedMap<String, String> texts = new TreeMap<>();
 
     private StrategyFields(String prefix, Map<String, String> all) {

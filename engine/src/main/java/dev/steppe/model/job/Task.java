@@ -44,8 +44,8 @@ public record Task(
         @JsonIgnore NamedAmounts amounts,
         @JsonIgnore NamedAmounts limits) {
     /**
-     * For readers of stored jobs. Takes ordered copies. An amount or limit that {@code meta} spells overrides the one
-     * given; null gives none.
+     * The constructor for readers of stored jobs. Takes ordered copies. An amount or limit that {@code meta} spells
+     * overrides the one given; null gives none.
      */
     public Task(
             String name,
@@ -164,8 +164,8 @@ public record Task(
     }
 
     /**
-     * The same with amounts that name their unit: {@code Resources.cores(0.5).memoryMib(256)}. They have no disk, which
-     * belongs to the group.
+     * A task for a driver, with amounts that name their unit: {@code Resources.cores(0.5).memoryMib(256)}. They have no
+     * disk, which belongs to the group.
      */
     public static Task of(String name, String driver, Resources amounts) {
         if (Required.value("amounts", amounts).diskMb() != 0) {

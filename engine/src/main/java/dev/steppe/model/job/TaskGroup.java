@@ -30,7 +30,7 @@ import java.util.function.Function;
  * @param opaque fields that Steppe does not interpret; a change is a destructive update
  * @param loose the in-place fields: like {@code opaque}, but a change restarts nothing; for example {@code Services}
  * @param scoresDisk whether disk counts in the fullness of a node, like CPU and memory
- * @param maxLosses after so many losses of started work, a name is not placed again; 0 = unbounded
+ * @param maxLosses after so many losses of started work, an allocation name is not placed again; 0 = unbounded
  *     ({@code engine/docs/jobs/rescheduling.md#bounding-losses})
  */
 @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of embedders.
@@ -52,8 +52,8 @@ public record TaskGroup(
     private static final Span[] SPANS = Span.values();
 
     /**
-     * For readers of stored jobs. Takes ordered copies. What {@code meta} spells overrides {@code scoresDisk} and
-     * {@code maxLosses}.
+     * The constructor for readers of stored jobs. Takes ordered copies. What {@code meta} spells overrides
+     * {@code scoresDisk} and {@code maxLosses}.
      */
     public TaskGroup(
             String name,
@@ -188,7 +188,7 @@ public record TaskGroup(
     }
 
     /**
-     * The same.
+     * The resources of one allocation.
      *
      * @deprecated use {@link #resources}
      */
@@ -274,7 +274,7 @@ public record TaskGroup(
         return largestPhase(Task::amounts);
     }
 
-    /** The same for the limits of the region. */
+    /** How much of each limit of the region one allocation holds: the maximum over the phases of its tasks. */
     public NamedAmounts limits() {
         return largestPhase(Task::limits);
     }

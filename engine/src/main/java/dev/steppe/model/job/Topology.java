@@ -37,7 +37,7 @@ public final class Topology {
         return new Topology(checked(attribute), true);
     }
 
-    /** Like {@link #require}, but the gang takes a few values if no single one has room. */
+    /** Like {@link #require}, but the gang spreads over a few values if no single value has room. */
     public static Topology prefer(String attribute) {
         return new Topology(checked(attribute), false);
     }
@@ -49,12 +49,12 @@ public final class Topology {
         return attribute;
     }
 
-    /** What the job asks for; {@link #NONE} unless it is a gang. */
+    /** The topology that applies to the job; {@link #NONE} unless it is a gang. */
     public static Topology of(Job job) {
         return job.isGang() ? job.coordination().topology() : NONE;
     }
 
-    /** As it was written; empty for {@link #NONE}. */
+    /** The attribute as it was written; empty for {@link #NONE}. */
     public String attribute() {
         return attribute;
     }

@@ -56,7 +56,10 @@ public final class UnknownSettings {
         return Collections.unmodifiableList(warnings);
     }
 
-    /** The same for the meta of a node. Each message goes on after the name of that meta. */
+    /**
+     * One warning for each such key in the meta of a node. Each is the rest of a message that begins with the name of
+     * that meta.
+     */
     public static List<String> ofNode(Map<String, String> meta) {
         return meta.keySet().stream()
                 .filter(key -> beginsLikeSetting(key) && SpecSettings.NODE.withKey(key) == null)
@@ -99,7 +102,7 @@ public final class UnknownSettings {
         return key.startsWith(Setting.KEY_PREFIX) ? shown(key) : shown(key).toLowerCase(Locale.ROOT);
     }
 
-    /** A known key that is invalid or in the wrong meta is not named here, since it refuses the job. */
+    /** A known key that is invalid or in the wrong meta gets no warning, since the job is refused for it. */
     private static void add(String where, Collection<String> keys, boolean hasStrategy, List<String> warnings) {
         for (String key : keys) {
             if (warnings.size() == WARNINGS_MAX || !beginsLikeSetting(key)) {

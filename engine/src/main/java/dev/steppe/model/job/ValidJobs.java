@@ -4,12 +4,12 @@ import dev.steppe.base.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers valid jobs, so that of the next job from the same template ({@link Job#hasTemplateOf}) only its own fields
- * are checked. Owned by one thread.
+ * Remembers valid jobs, so that the next job from the same template ({@link Job#hasTemplateOf}) needs only a check of
+ * its own fields. Owned by one thread.
  */
 @Internal
 public final class ValidJobs {
-    /** By their first group: a valid job has one. */
+    /** The valid jobs by their first group, which every valid job has. */
     private final JobTemplateCache<Job> jobs = new JobTemplateCache<>();
 
     /** A valid job of the same template; null if none is known. */

@@ -49,12 +49,12 @@ public record DrainSpec(long deadlineMs, boolean ignoresSystemJobs, SortedMap<St
         return new DrainSpec(AT_ONCE, false, Collections.emptySortedMap());
     }
 
-    /** The same; allocations of system and sysbatch jobs stay on the node. */
+    /** A copy that leaves the allocations of system and sysbatch jobs on the node. */
     public DrainSpec ignoringSystemJobs() {
         return new DrainSpec(deadlineMs, true, meta);
     }
 
-    /** The same with notes for people. */
+    /** A copy with notes for people. */
     public DrainSpec withMeta(SortedMap<String, String> newMeta) {
         return new DrainSpec(deadlineMs, ignoresSystemJobs, newMeta);
     }

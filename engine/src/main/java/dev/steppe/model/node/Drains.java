@@ -32,12 +32,14 @@ public record Drains(@Nullable Drain current, @Nullable Ended last) {
         }
     }
 
-    /** The same after an operator requested a drain at {@code nowMs}; one that is under way gets the new options. */
+    /**
+     * The drains after an operator requested a drain at {@code nowMs}; a drain that is under way gets the new options.
+     */
     public Drains begin(DrainSpec spec, long nowMs) {
         return new Drains(Drain.of(spec, current == null ? nowMs : current.startTimeMs(), nowMs), last);
     }
 
-    /** The same with {@code meta} over that of the last drain; unchanged if there was none. */
+    /** A copy in which {@code meta} is merged into the meta of the last drain; unchanged if there was none. */
     public Drains withLastMeta(SortedMap<String, String> meta) {
         if (last == null) {
             return this;
@@ -47,7 +49,7 @@ public record Drains(@Nullable Drain current, @Nullable Ended last) {
         return new Drains(current, new Ended(last.outcome(), last.startTimeMs(), last.endTimeMs(), merged));
     }
 
-    /** The same after the current drain ended; unchanged if there is none. */
+    /** The drains after the current drain ended; unchanged if there is none. */
     public Drains end(Outcome outcome, long nowMs) {
         return current == null
                 ? this

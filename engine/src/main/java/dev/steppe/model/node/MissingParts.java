@@ -30,7 +30,7 @@ public record MissingParts(Resources resources, List<Integer> cores, String devi
     private static final String DISK = PREFIX + "disk_mb";
     private static final String CORES = PREFIX + "cores";
     private static final String DEVICES = PREFIX + "devices";
-    /** The clients of all releases measure it. */
+    /** An attribute that the clients of all releases measure. */
     private static final String MEASURED = "unique.storage.bytesfree";
 
     /** Takes a copy. */
@@ -88,7 +88,9 @@ public record MissingParts(Resources resources, List<Integer> cores, String devi
         }
     }
 
-    /** {@code node} as a client registers it that misses these parts of its record {@code recordId}. */
+    /**
+     * Returns {@code node} with the attributes that name these missing parts and the client's record {@code recordId}.
+     */
     public Node publishedBy(Node node, String recordId) {
         TreeMap<String, String> parts = new TreeMap<>();
         parts.put(CPU, text(resources.cpuMhz()));
@@ -134,7 +136,9 @@ public record MissingParts(Resources resources, List<Integer> cores, String devi
         }
     }
 
-    /** What log, API, command and page say about the node; empty if no part is missing. */
+    /**
+     * The message about the node for the log, the API, the command line and the web page; empty if no part is missing.
+     */
     public String message() {
         String parts = list();
         return parts.isEmpty()

@@ -43,8 +43,8 @@ public final class NodeRules {
     }
 
     /**
-     * The same with the rules for named amounts, which apply does not check: entries of earlier releases may break
-     * them.
+     * Like {@link #refusal}, plus the rules for named amounts, which apply does not check: entries of earlier releases
+     * may break them.
      */
     public static String refusalOfNew(List<Node> nodes) {
         String refusal = refusal(nodes);

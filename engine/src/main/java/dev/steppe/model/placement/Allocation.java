@@ -136,7 +136,7 @@ public record Allocation(
             this.cause = StopCause.of(ReleasedSpelling.STOP.parse(description).code());
         }
 
-        /** With the cause that {@code description} spells. */
+        /** A status with the cause that {@code description} spells. */
         public Status(DesiredStatus desired, ClientStatus client, Health health, String description) {
             this(desired, client, health, description, null);
         }
@@ -150,12 +150,12 @@ public record Allocation(
                     : new Status(desired, client, health, description);
         }
 
-        /** The same with a cause. */
+        /** The status with this cause. */
         public static Status of(DesiredStatus desired, ClientStatus client, Health health, StopCause cause) {
             return of(desired, client, health, cause.spelling());
         }
 
-        /** The same with any reason of a stop. */
+        /** The status with any reason for a stop. */
         @Internal
         public static Status of(DesiredStatus desired, ClientStatus client, Health health, CodedReason reason) {
             return of(desired, client, health, ReleasedSpelling.STOP.spell(reason));

@@ -15,14 +15,17 @@ import dev.steppe.model.job.Opaque;
  */
 @Internal
 public final class AllocationFields {
-    /** All of them. */
+    /** The set of all these fields. */
     public static final FieldSet SET = new FieldSet("an allocation");
 
     /** The last message that was reported; see {@link ReportMessages}. */
     public static final Field<String> MESSAGE =
             SET.declare(1, FieldType.TEXT, "", Field.TAGGED_LEVEL, "keep a message in its allocation");
 
-    /** Whether it was healthy when an update in place last had its health judged anew. Its tasks serve meanwhile. */
+    /**
+     * Whether the allocation was healthy before the last in-place update that reset its health. Its tasks serve
+     * meanwhile.
+     */
     public static final Field<Boolean> WAS_HEALTHY =
             SET.declare(2, FieldType.FLAG, false, Field.TAGGED_LEVEL, "remember the health of an allocation");
 
@@ -30,7 +33,7 @@ public final class AllocationFields {
     public static final Field<Boolean> FAILING =
             SET.declare(3, FieldType.FLAG, false, Field.TAGGED_LEVEL, "know which replicas are failing");
 
-    /** What the running allocation last said about its progress. Its end removes the field. */
+    /** The progress that the running allocation last reported. Its end removes the field. */
     public static final Field<String> PROGRESS =
             SET.declare(4, FieldType.TEXT, "", Field.TAGGED_LEVEL, "keep the progress of an allocation");
 

@@ -38,7 +38,7 @@ public final class Assignment {
     }
 
     /**
-     * The same with the ports, cores and devices that it uses. Without them, running work is given free ones.
+     * A copy with the ports, cores and devices that it uses. Without them, running work is given free ones.
      *
      * @throws IllegalArgumentException if it has succeeded, and would hold something
      */

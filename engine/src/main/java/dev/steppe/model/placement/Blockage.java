@@ -44,7 +44,7 @@ public record Blockage(
         return missing.contains(GATE);
     }
 
-    /** The same with another age. */
+    /** A copy with another age. */
     public Blockage withSince(Since newSince) {
         return newSince.equals(since) ? this : new Blockage(classes, escaped, missing, least, newSince);
     }
@@ -55,7 +55,7 @@ public record Blockage(
     }
 
     /**
-     * The same.
+     * A blockage of unknown age.
      *
      * @param quota ignored, as no quota limits an allocation
      * @deprecated use the constructor without a quota

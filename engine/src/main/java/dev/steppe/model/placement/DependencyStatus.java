@@ -36,7 +36,7 @@ public final class DependencyStatus {
         return awaitedCount;
     }
 
-    /** Up to {@link #LISTED_MAX} of them; those that need a success come first. */
+    /** Up to {@link #LISTED_MAX} of the unmet dependencies; dependencies on a success come first. */
     public List<Awaited> awaited() {
         return awaited;
     }

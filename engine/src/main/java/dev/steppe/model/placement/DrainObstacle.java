@@ -31,7 +31,7 @@ public final class DrainObstacle {
         return reason.text();
     }
 
-    /** The same as a code. JSON has only the text. */
+    /** The reason as a code. JSON has only the text. */
     public CodedReason codedReason() {
         return reason;
     }

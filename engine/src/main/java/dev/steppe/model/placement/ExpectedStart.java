@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * ({@code engine/docs/jobs/queue.md#expected-start}). An estimate, and no promise. Immutable.
  */
 public final class ExpectedStart {
-    /** Of a report without forecasts, such as one of an earlier release. */
+    /** The value in a report without forecasts, such as the report of an earlier release. */
     public static final ExpectedStart NOT_COMPUTED = unknown(ReasonCode.NOT_FORECAST.reason());
 
     private final long timeMs;
@@ -95,7 +95,7 @@ public final class ExpectedStart {
                 : unknown(ReasonCode.BEHIND_UNTIMED_JOB.with(obstacle.namespace() + "/" + obstacle.id()), obstacle);
     }
 
-    /** Empty if there is a {@link #reason}. */
+    /** The expected time; empty if there is a {@link #reason}. */
     public Optional<Instant> time() {
         return reason == null ? Optional.of(Instant.ofEpochMilli(timeMs)) : Optional.empty();
     }

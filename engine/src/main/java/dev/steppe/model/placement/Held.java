@@ -36,18 +36,18 @@ public record Held(
         devices = List.copyOf(devices);
     }
 
-    /** Without named amounts. */
+    /** Assigned resources without named amounts or limits. */
     public Held(List<Port> ports, List<Integer> cores, List<Device> devices, int memoryMaxMb) {
         this(ports, cores, devices, memoryMaxMb, NamedAmounts.NONE, NamedAmounts.NONE);
     }
 
-    /** The same with other ports, cores and devices. */
+    /** A copy with other ports, cores and devices. */
     @Internal
     public Held withParts(List<Port> newPorts, List<Integer> newCores, List<Device> newDevices) {
         return new Held(newPorts, newCores, newDevices, memoryMaxMb, amounts, limits);
     }
 
-    /** The same with so much of the region's limits. */
+    /** A copy with so much of the region's limits. */
     @Internal
     public Held withLimits(NamedAmounts newLimits) {
         return newLimits.equals(limits) ? this : new Held(ports, cores, devices, memoryMaxMb, amounts, newLimits);

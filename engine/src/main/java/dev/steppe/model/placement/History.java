@@ -50,7 +50,7 @@ public record History(
         /** No request. */
         public static final Transition NONE = new Transition(false, false, false, false);
 
-        /** With the shutdown delays. */
+        /** A transition that keeps the shutdown delays. */
         public Transition(
                 boolean migrate, boolean reschedule, boolean forceReschedule, boolean migrateDisablePlacement) {
             this(migrate, reschedule, forceReschedule, migrateDisablePlacement, false);
@@ -75,7 +75,8 @@ public record History(
      *
      * @param finishedAtMs when the last task ended; 0 = none has ended
      * @param hasSucceeded whether there are tasks and all of them ended successfully
-     * @param runningSinceMs since when the leader, else the oldest one, has run without a restart; 0 = not known
+     * @param runningSinceMs since when the leader task, or else the oldest task, has run without a restart; 0 = not
+     *     known
      */
     public record Tasks(long finishedAtMs, boolean hasSucceeded, long runningSinceMs) {
         /** The client has reported nothing. */
@@ -104,12 +105,12 @@ public record History(
             }
         }
 
-        /** Without losses. */
+        /** A tracker without losses. */
         public Tracker(List<Attempt> attempts, Last last) {
             this(attempts, last, 0);
         }
 
-        /** The same with another number of losses. */
+        /** A copy with another number of losses. */
         public Tracker withLossCount(int newLossCount) {
             return newLossCount == lossCount ? this : new Tracker(attempts, last, newLossCount);
         }
@@ -125,27 +126,27 @@ public record History(
         FOUND_NO_NODE
     }
 
-    /** The same with another transition. */
+    /** A copy with another transition. */
     public History withTransition(Transition newTransition) {
         return toBuilder().transition(newTransition).build();
     }
 
-    /** The same with another tracker. */
+    /** A copy with another tracker. */
     public History withTracker(Tracker newTracker) {
         return toBuilder().tracker(newTracker).build();
     }
 
-    /** The same with other server states and another follow-up evaluation (0 = none). */
+    /** A copy with other server states and another follow-up evaluation (0 = none). */
     public History withStates(List<ServerState> newStates, long newFollowUpEvalId) {
         return toBuilder().followUpEvalId(newFollowUpEvalId).states(newStates).build();
     }
 
-    /** The same, replaced by {@code newNext} or preempted by {@code newPreemptedBy}. */
+    /** The history of an allocation that was replaced by {@code newNext} or preempted by {@code newPreemptedBy}. */
     public History withSuccessor(@Nullable AllocationId newNext, @Nullable AllocationId newPreemptedBy) {
         return toBuilder().next(newNext).preemptedBy(newPreemptedBy).build();
     }
 
-    /** The same after its client reported its tasks at {@code nowMs}. */
+    /** The history after the allocation's client reported its tasks at {@code nowMs}. */
     public History withTasks(Tasks newTasks, long nowMs) {
         return toBuilder().tasks(newTasks).modifyTimeMs(nowMs).build();
     }

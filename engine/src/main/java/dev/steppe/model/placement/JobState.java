@@ -43,18 +43,21 @@ public final class JobState {
 
     /** What a job waits for. It gets no further constants; see {@link Wait#codedReason()}. */
     public enum Reason {
-        /** In the queue, for a suitable node with enough free capacity. */
+        /** The job waits in the queue for a suitable node with enough free capacity. */
         CAPACITY(ReasonCode.AWAITS_CAPACITY),
-        /** In the queue, for room in the quota of its namespace. */
+        /** The job waits in the queue for room in the quota of its namespace. */
         QUOTA(ReasonCode.AWAITS_QUOTA),
         RESCHEDULE_DELAY(ReasonCode.AWAITS_RESCHEDULE_DELAY),
-        /** At the latest until {@code lost_after} expires. */
+        /** The job waits for a disconnected node, at the latest until {@code lost_after} expires. */
         RECONNECTION(ReasonCode.AWAITS_RECONNECTION),
-        /** For the end of stopped allocations, or of {@code stop_on_client_after}. */
+        /** The job waits for the end of stopped allocations, or of {@code stop_on_client_after}. */
         CLIENT_STOP(ReasonCode.AWAITS_CLIENT_STOP),
-        /** At the latest until the progress deadline; or for as long as a region has to stay healthy. */
+        /**
+         * The job waits for the health of its deployment, at the latest until the progress deadline; or for as long as
+         * a region has to stay healthy.
+         */
         HEALTH(ReasonCode.AWAITS_HEALTH),
-        /** Of canaries, or the approval of a region. */
+        /** The job waits for the promotion of canaries, or the approval of a region. */
         PROMOTION(ReasonCode.AWAITS_PROMOTION),
         RESUMPTION(ReasonCode.AWAITS_RESUMPTION),
         OTHER_REGIONS(ReasonCode.AWAITS_OTHER_REGIONS),
@@ -63,14 +66,14 @@ public final class JobState {
         PLANNING_PAUSED(ReasonCode.PLANNING_PAUSED),
         ATTEMPTS_USED_UP(ReasonCode.ATTEMPTS_USED_UP),
         DRAINED(ReasonCode.WORK_DRAINED),
-        /** Of a system job, which does not replace an allocation that an operator has stopped. */
+        /** An operator has stopped an allocation of a system job, which does not replace it. */
         STOPPED(ReasonCode.WORK_STOPPED),
         DEPLOYMENT_FAILED(ReasonCode.DEPLOYMENT_FAILED),
         /** An evaluation would change the job, but an upgrade starts and stops nothing. */
         EVALUATION(ReasonCode.AWAITS_EVALUATION),
-        /** In the queue, until other allocations give back enough of it. */
+        /** The job waits in the queue until other allocations release enough of a limit of the region. */
         LIMIT(ReasonCode.AWAITS_LIMIT),
-        /** The queue names them. */
+        /** The job waits for other jobs, which the queue names. */
         DEPENDENCIES(ReasonCode.AWAITS_DEPENDENCIES),
         RELEASE(ReasonCode.AWAITS_RELEASE),
         LOST_TOO_OFTEN(ReasonCode.LOST_TOO_OFTEN),
@@ -99,7 +102,7 @@ public final class JobState {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
-        /** For people; completes "the job waits for". */
+        /** The reason for people, which completes "the job waits for". */
         public String description() {
             return code.reason().text();
         }
@@ -107,7 +110,7 @@ public final class JobState {
 
     /** One reason for which a job, or one of its groups, waits. Immutable. */
     public static final class Wait {
-        /** By the nearest constant, then by group, and then by code. */
+        /** Orders waits by the nearest constant, then by group, and then by code. */
         @Internal
         public static final Comparator<Wait> ORDER =
                 Comparator.comparing(Wait::reason).thenComparing(Wait::group).thenComparing(Wait::codedReason);
@@ -132,18 +135,21 @@ public final class JobState {
             return ofCoded(reason.code().reason());
         }
 
-        /** The same for a reason that is, or names as nearest, the code of a {@link Reason}. */
+        /**
+         * A wait of the whole job that no time ends. The code of the reason, or one of its nearest codes, must be that
+         * of a {@link Reason}.
+         */
         @Internal
         public static Wait ofCoded(CodedReason reason) {
             return new Wait(reason, "", 0, 0);
         }
 
-        /** The same for so many allocations of a group. */
+        /** The same wait for so many allocations of a group. */
         public Wait withGroup(String newGroup, int newAllocationCount) {
             return new Wait(reason, newGroup, newAllocationCount, untilMs);
         }
 
-        /** The same with another {@link #untilMs()}. */
+        /** The same wait with another {@link #untilMs()}. */
         public Wait withUntilMs(long newUntilMs) {
             return new Wait(reason, group, allocationCount, newUntilMs);
         }
@@ -158,12 +164,12 @@ public final class JobState {
             return reason;
         }
 
-        /** Empty if the whole job waits. */
+        /** The group that waits; empty if the whole job waits. */
         public String group() {
             return group;
         }
 
-        /** 0 if the whole job waits. */
+        /** How many allocations wait; 0 if the whole job waits. */
         public int allocationCount() {
             return allocationCount;
         }
@@ -221,7 +227,7 @@ public final class JobState {
         return phase;
     }
 
-    /** Ordered by reason and group; empty unless the job is {@link Phase#WAITING}. */
+    /** The waits, ordered by reason and group; empty unless the job is {@link Phase#WAITING}. */
     public List<Wait> waits() {
         return waits;
     }

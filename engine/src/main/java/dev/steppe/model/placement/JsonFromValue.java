@@ -7,8 +7,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Marks the method that makes an object from its whole JSON value. Stands for an annotation with a value, of which
- * javac warns every embedder who lacks Jackson.
+ * Marks the method that makes an object from its whole JSON value. It replaces a Jackson annotation with a value, about
+ * which javac would warn every embedder who lacks Jackson.
  */
 @Internal
 @Retention(RetentionPolicy.RUNTIME)

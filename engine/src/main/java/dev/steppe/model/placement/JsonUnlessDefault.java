@@ -7,8 +7,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Leaves a field out of JSON if it is null, 0 or false. Stands for an annotation with a value, of which javac warns
- * every embedder who lacks Jackson.
+ * Leaves a field out of JSON if it is null, 0 or false. It replaces a Jackson annotation with a value, about which
+ * javac would warn every embedder who lacks Jackson.
  */
 @Internal
 @Retention(RetentionPolicy.RUNTIME)

@@ -12,7 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves towards a {@link RebalanceGoal}. Each is valid once those before it are made; none repeats a name. Immutable.
+ * Moves towards a {@link RebalanceGoal}. Each move is valid once the moves before it are made; no allocation name is
+ * moved twice. Immutable.
  */
 public final class MovePlan {
     private final List<Move> moves;
@@ -65,7 +66,7 @@ public final class MovePlan {
         return new MovePlan(this, nodeIds, time);
     }
 
-    /** In the order in which they are to be made. */
+    /** The moves, in the order in which they are to be made. */
     public List<Move> moves() {
         return moves;
     }
@@ -85,14 +86,14 @@ public final class MovePlan {
         return outages;
     }
 
-    /** The job to which the room that the moves make belongs. */
+    /** The job for which the moves make room. */
     public Optional<JobKey> roomFor() {
         return Optional.ofNullable(roomFor);
     }
 
     /**
-     * How long the room is kept for the job at most, while batch work ends; zero if the plan counts on no end. A plan
-     * that keeps room is worth carrying out even if it has no moves.
+     * How long the room is kept for the job at most, while batch work ends; zero if the plan does not rely on the end
+     * of any batch work. A plan that keeps room is worth carrying out even if it has no moves.
      */
     public Duration keptFor() {
         return keptFor;

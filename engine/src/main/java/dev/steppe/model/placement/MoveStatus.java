@@ -16,7 +16,7 @@ public final class MoveStatus {
 
     /** Every move is in exactly one state. */
     public enum State {
-        /** For the budget of its job, or for its target; {@link MoveStatus#reason()} says which. */
+        /** The move waits for the budget of its job, or for its target; {@link MoveStatus#reason()} says which. */
         WAITING,
         /** It has begun, and its successor is not healthy yet. */
         MOVING,
@@ -24,7 +24,10 @@ public final class MoveStatus {
         DONE,
         /** It was canceled, or was no longer valid when its turn came. */
         SKIPPED,
-        /** Its successor has not become healthy. If that was started first, it is stopped and the allocation stays. */
+        /**
+         * Its successor has not become healthy. If the successor was started first, it is stopped and the allocation
+         * stays.
+         */
         FAILED
     }
 
@@ -43,7 +46,7 @@ public final class MoveStatus {
         return state;
     }
 
-    /** Whether nothing more happens for it. */
+    /** Whether the move is done, was skipped or has failed. */
     public boolean isOver() {
         return state == State.DONE || state == State.SKIPPED || state == State.FAILED;
     }
@@ -53,7 +56,7 @@ public final class MoveStatus {
         return reason.text();
     }
 
-    /** The same as a code; {@link ReasonCode#NONE} if there is no reason. JSON has only the text. */
+    /** The reason as a code; {@link ReasonCode#NONE} if there is no reason. JSON has only the text. */
     public CodedReason codedReason() {
         return reason;
     }

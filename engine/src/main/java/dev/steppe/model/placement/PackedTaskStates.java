@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The states and events of an allocation's tasks, as bytes that stand for exactly one JSON text
- * ({@code engine/docs/internals/task-states.md}). The bytes are either compact or that text itself. The questions of
- * summaries cost one byte of compact states; only {@link #json} decodes. Immutable, compared by content.
+ * ({@code engine/docs/internals/task-states.md}). The bytes are either compact or that text itself. A summary query,
+ * such as {@link #isWaiting}, reads one byte of compact states; only {@link #json} decodes. Immutable, compared by
+ * content.
  */
 @Internal
 public final class PackedTaskStates {
-    /** In a report: the servers are to delete the states that they have. */
+    /** No states. In a report, this value makes the servers delete the states that they have. */
     public static final PackedTaskStates NONE = new PackedTaskStates(new byte[0]);
 
     /** The first byte if the text follows. */
@@ -49,7 +50,10 @@ public final class PackedTaskStates {
         return new PackedTaskStates(bytes);
     }
 
-    /** Compact if the compact form reproduces the text byte for byte, as for that of every released client. */
+    /**
+     * Packs the JSON. The result is compact if the compact form reproduces the text byte for byte, as it does for the
+     * JSON of every released client.
+     */
     public static PackedTaskStates ofJson(Opaque json) {
         PackedTaskStates compact = TaskStatesParser.parse(json.text(), UnaryOperator.identity());
         return compact != null && compact.json().equals(json) ? compact : verbatim(json);
@@ -92,7 +96,7 @@ public final class PackedTaskStates {
         return Opaque.of(utf8());
     }
 
-    /** The same as a string. */
+    /** The JSON as a string. */
     public String text() {
         return isVerbatim()
                 ? new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8)
@@ -125,7 +129,10 @@ public final class PackedTaskStates {
         return has(STOPPED, TaskStateKeys.STOPPED_EVENT);
     }
 
-    /** Whether the allocation registers a service. No user names a field that is a list. */
+    /**
+     * Whether the allocation registers a service. A name that a user chooses is never the key of a list, so it cannot
+     * imitate the marker.
+     */
     public boolean hasRegistrations() {
         return has(REGISTRATIONS, "\"Registrations\":[");
     }

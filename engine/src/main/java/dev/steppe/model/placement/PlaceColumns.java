@@ -27,10 +27,10 @@ public final class PlaceColumns extends AbstractList<Plan.Place> implements Rand
     /** Group and node of each placement, in turn. */
     private final String[] names;
 
-    /** Of each placement, in turn: the spec index of its node, and its ordinal and score. */
+    /** Two numbers for each placement, in turn: the spec index of its node, and its ordinal and score. */
     private final long[] numbers;
 
-    // Null if no placement uses them.
+    // Each of these columns is null if no placement uses it.
     private final long @Nullable [] versionDifferences;
     private final byte @Nullable [] flags;
     private final @Nullable AllocationId @Nullable [] previous;
@@ -186,7 +186,7 @@ public final class PlaceColumns extends AbstractList<Plan.Place> implements Rand
             return append(group, ordinal, nodeId, nodeSpecIndex, score).putJobVersion(defaultJobVersion);
         }
 
-        /** The same for another version than the default. */
+        /** Appends a plain placement of another version than the default. */
         public Builder add(String group, int ordinal, String nodeId, long nodeSpecIndex, long jobVersion, int score) {
             return append(group, ordinal, nodeId, nodeSpecIndex, score).putJobVersion(jobVersion);
         }

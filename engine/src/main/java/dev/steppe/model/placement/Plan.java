@@ -271,7 +271,7 @@ public record Plan(
      * @param followUp position of the follow-up that will check it; 0 = none
      */
     public record Stop(AllocationId id, boolean lost, StopReason reason, int followUp) {
-        /** Without a follow-up. */
+        /** A stop without a follow-up. */
         public Stop(AllocationId id, boolean lost, StopReason reason) {
             this(id, lost, reason, 0);
         }
@@ -329,7 +329,7 @@ public record Plan(
             return cause;
         }
 
-        /** For people. */
+        /** The reason in words, for people. */
         public String text() {
             return cause.text();
         }

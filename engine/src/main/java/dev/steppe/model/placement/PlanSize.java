@@ -12,19 +12,21 @@ import java.util.Set;
 /**
  * Upper bounds for the bytes that a plan takes in the log, without encoding it. Planners and the applier use them to
  * keep entries below the log's limit. The bound of a plan is at most a few percent above its length if it places
- * allocations on many nodes or with many devices. A larger plan than can be split off, which only an all-at-once job
- * has, is measured to the byte in each row.
+ * allocations on many nodes or with many devices. A plan of more than {@link JobRules#ALL_AT_ONCE_NARROW_MAX}
+ * placements, which only an all-at-once job has, is measured to the byte in each row.
  */
 @Internal
 public final class PlanSize {
-    /** An entry without plans. */
+    /** The bytes of an entry without plans. */
     public static final int ENTRY_BYTES = 64;
-    /** A row that stops, updates, marks or evicts an allocation. */
+    /** The bytes of a row that stops, updates, marks or evicts an allocation. */
     public static final int ROW_BYTES = 32;
 
     private static final int PLAN_BYTES = 160;
     private static final int PLACE_BYTES = 24;
-    /** More for a placement that replaces an allocation or runs another version than that of the plan. */
+    /**
+     * The additional bytes of a placement that replaces an allocation or runs another version than that of the plan.
+     */
     private static final int EXCEPTION_BYTES = 24;
 
     private static final int FOLLOW_UP_BYTES = 16;
@@ -108,8 +110,8 @@ public final class PlanSize {
     }
 
     /**
-     * In a plan of more than {@link JobRules#ALL_AT_ONCE_NARROW_MAX} placements: the bytes of one that stops and
-     * replaces an allocation, without the id of its node and the name of its group.
+     * In a plan of more than {@link JobRules#ALL_AT_ONCE_NARROW_MAX} placements: the bytes of a placement that stops
+     * and replaces an allocation, without the id of its node and the name of its group.
      */
     public static long ofReplacement(Held held) {
         long bytes = (long) PLACE_ROW_BYTES + EXCEPTION_BYTES + STOP_ROW_BYTES;

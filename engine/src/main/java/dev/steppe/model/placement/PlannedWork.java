@@ -49,7 +49,7 @@ public final class PlannedWork {
                 + " jobs incomplete";
     }
 
-    /** A key of a JSON object could not hold a job's key. */
+    /** The failures of one job. JSON lists them, because a job's key cannot be the key of a JSON object. */
     record JobFailures(JobKey job, List<GroupFailure> groups) {}
 
     record Json(List<Assignment> assignments, List<JobFailures> failures, int usedNodeCount, boolean complete) {}

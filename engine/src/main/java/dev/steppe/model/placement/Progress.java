@@ -84,12 +84,12 @@ public final class Progress {
         return outcome;
     }
 
-    /** The names that need an allocation, or another one; in a job that has ended, those that were left undone. */
+    /** How many names need a first or a further allocation; in a job that has ended, how many were left undone. */
     public int waitingCount() {
         return waitingCount;
     }
 
-    /** The names that have a live allocation, started or not. */
+    /** How many names have a live allocation, started or not. */
     public int runningCount() {
         return runningCount;
     }
@@ -99,14 +99,17 @@ public final class Progress {
     }
 
     /**
-     * The last allocations of the names that have no attempt left or were lost too often, ordered by id. Only a retry
-     * runs them again.
+     * The last allocations of the names that have no attempt left or were lost too often, ordered by id. They run again
+     * only on request, such as by a retry.
      */
     public List<AllocationId> failed() {
         return failed;
     }
 
-    /** The same for the work that a drain has ended. */
+    /**
+     * The last allocations of the names whose work a drain has ended, ordered by id. They run again only on request,
+     * such as by a retry.
+     */
     public List<AllocationId> drained() {
         return drained;
     }
@@ -118,13 +121,13 @@ public final class Progress {
 
     /**
      * For people, why the job has not succeeded: what the worker reported for its first failed allocation, or else a
-     * sentence of the region. Empty while it is unfinished, and after a success.
+     * message of the region. Empty while it is unfinished, and after a success.
      */
     public String message() {
         return reason.text();
     }
 
-    /** The same as a code. A worker's report has the code {@link ReasonCode#TEXT}. JSON has only the message. */
+    /** The message as a code. A worker's report has the code {@link ReasonCode#TEXT}. JSON has only the message. */
     public CodedReason codedReason() {
         return reason;
     }

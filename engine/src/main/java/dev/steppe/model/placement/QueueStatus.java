@@ -48,7 +48,7 @@ public record QueueStatus(long index, List<WaitingJob> jobs, List<Demand> demand
             List<String> waitsFor,
             Reserved reserved,
             ExpectedStart expectedStart) {
-        /** Without an expected start. */
+        /** A waiting job without an expected start. */
         public WaitingJob(
                 JobKey job,
                 int priority,
@@ -112,7 +112,7 @@ public record QueueStatus(long index, List<WaitingJob> jobs, List<Demand> demand
      */
     public record Shape(
             Resources resources, int coreCount, SortedMap<String, Long> deviceThousandths, NamedAmounts amounts) {
-        /** Without named amounts. */
+        /** A shape without named amounts. */
         public Shape(Resources resources, int coreCount, SortedMap<String, Long> deviceThousandths) {
             this(resources, coreCount, deviceThousandths, NamedAmounts.NONE);
         }

@@ -57,7 +57,7 @@ public final class RebalanceGoal {
 
     /**
      * Each node uses the same part of its {@code cpu}, {@code memory}, {@code disk}, or of a named amount. Also
-     * restores spreads, and parts replicas where that costs no balance.
+     * restores spreads, and separates replicas where that costs no balance.
      */
     public static RebalanceGoal even(String measure) {
         return new Builder(Kind.EVEN, Required.value("measure", measure), null)
@@ -206,8 +206,9 @@ public final class RebalanceGoal {
         }
 
         /**
-         * Evens out {@code count}, {@code cpu}, {@code memory}, {@code disk} or a named amount. At weight 1, moving a
-         * mean allocation to a node that has n fewer gains n − 1.
+         * Evens out {@code count}, {@code cpu}, {@code memory}, {@code disk} or a named amount. For example, at weight
+         * 1, moving an allocation of mean size from a node with 10 such allocations to a node with 6 gains 3: their
+         * difference, less 1.
          */
         public Builder balance(String name, double weight) {
             balances.put(Required.value("measure", name), weight);
@@ -224,7 +225,8 @@ public final class RebalanceGoal {
         }
 
         /**
-         * Charges {@code weight} for each pair of a group's allocations that share a value, as of {@code ${meta.rack}}.
+         * Charges {@code weight} for each pair of a group's allocations that share a value of the attribute, such as
+         * {@code ${meta.rack}}.
          */
         public Builder apart(String attribute, double weight) {
             apart.put(Required.value("attribute", attribute), weight);
@@ -237,7 +239,9 @@ public final class RebalanceGoal {
             return this;
         }
 
-        /** Follows the jobs' affinities. An allocation gains {@code weight} on a node that meets all of its own. */
+        /**
+         * Follows the jobs' affinities. An allocation gains {@code weight} on a node that meets all of its affinities.
+         */
         public Builder affinities(double weight) {
             affinities = weight;
             return this;
@@ -288,15 +292,15 @@ public final class RebalanceGoal {
             return this;
         }
 
-        /** Whether it also does what {@link RebalanceGoal#repair} does, at any cost. */
+        /** Whether the goal also does what {@link RebalanceGoal#repair} does, at any cost. */
         public Builder repairs(boolean value) {
             repairs = value;
             return this;
         }
 
         /**
-         * Whether it avoids making worse what it does not seek: spreads, affinities, the distance between replicas, and
-         * the balance of other resources. True by default.
+         * Whether moves avoid worsening the qualities that the goal does not seek: spreads, affinities, the distance
+         * between replicas, and the balance of other resources. True by default.
          */
         public Builder preserves(boolean value) {
             preserves = value;

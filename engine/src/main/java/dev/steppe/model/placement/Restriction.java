@@ -48,7 +48,7 @@ public sealed interface Restriction permits QuotaShortage, Restriction.Limit, Re
         GRANTED(ReasonCode.ROOM_GRANTED),
         RESERVED(ReasonCode.ROOM_RESERVED),
         MOVES(ReasonCode.ROOM_HELD_FOR_MOVES),
-        /** Not the room of a node, but that of the quota or a limit which the same failure names. */
+        /** The claim is not on a node, but on the quota or the limit that the same failure names. */
         ACCOUNT(ReasonCode.ACCOUNT_CLAIMED),
         /** Running allocations keep their earlier time limit. No allocation lacks a node for this reason. */
         TIME_LIMIT(ReasonCode.TIME_LIMIT_KEPT);

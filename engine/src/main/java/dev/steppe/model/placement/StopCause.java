@@ -18,7 +18,10 @@ public enum StopCause {
     NOT_NEEDED(ReasonCode.NOT_NEEDED),
     NODE_LOST(ReasonCode.NODE_LOST),
     UPDATED(ReasonCode.UPDATED),
-    /** Below apply level 4, also instead of {@link #MOVED} and {@link #REQUESTED}. */
+    /**
+     * Its node is drained. Below apply level 4, this cause is also stored instead of {@link #MOVED} and
+     * {@link #REQUESTED}.
+     */
     DRAINED(ReasonCode.DRAINED),
     MOVED(ReasonCode.MOVED),
     REQUESTED(ReasonCode.STOP_REQUESTED),
@@ -41,7 +44,7 @@ public enum StopCause {
     HUNG(ReasonCode.HUNG),
     /** It was the successor in a move, and its predecessor goes on instead. */
     MOVE_GIVEN_UP(ReasonCode.MOVE_GIVEN_UP),
-    /** The description is none that Steppe stores. */
+    /** The description matches no cause that Steppe stores. */
     OTHER(ReasonCode.TEXT);
 
     private static final Map<ReasonCode, StopCause> BY_CODE = // look-up only

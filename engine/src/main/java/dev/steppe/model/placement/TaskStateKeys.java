@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class TaskStateKeys {
-    /** What all of them begin with. */
+    /** The prefix of all these keys. */
     public static final String PREFIX = "task-states/";
 
     /** Longest JSON of the states of one allocation. */

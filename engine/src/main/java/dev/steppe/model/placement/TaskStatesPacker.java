@@ -11,7 +11,7 @@ import java.util.Map;
  */
 @Internal
 public final class TaskStatesPacker {
-    /** In the byte with the code of a task's phase. */
+    /** The flag of a failed task, in the byte with the code of its phase. */
     static final int FAILED = 1 << 2;
 
     private static final int HEAD_BYTES = 2;

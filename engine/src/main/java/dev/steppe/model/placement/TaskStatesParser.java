@@ -31,7 +31,10 @@ final class TaskStatesParser {
         this.eventTexts = eventTexts;
     }
 
-    /** Null if the text has another form. {@code eventTexts} maps the message and the details of each event. */
+    /**
+     * Packs the text; returns null if it has another form. {@code eventTexts} maps the message and the details of each
+     * event.
+     */
     static @Nullable PackedTaskStates parse(String text, UnaryOperator<String> eventTexts) {
         try {
             return new TaskStatesParser(text, eventTexts).tasks();

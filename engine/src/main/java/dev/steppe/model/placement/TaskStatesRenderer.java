@@ -202,7 +202,7 @@ final class TaskStatesRenderer {
         return count;
     }
 
-    /** Seven bits a byte, the lowest first; 0 once the bytes are known to be malformed. */
+    /** Reads a number with seven bits a byte, the lowest first; 0 once the bytes are known to be malformed. */
     private long number() {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE && readOffset < in.length && !isMalformed; shift += 7) {

@@ -44,7 +44,7 @@ public record Usage(
         devices = OrderedCopy.of(devices);
     }
 
-    /** Without named amounts. */
+    /** A usage without named amounts. */
     public Usage(
             long cpuMhz,
             long coreCount,
@@ -55,7 +55,7 @@ public record Usage(
         this(cpuMhz, coreCount, memoryMb, memoryMaxMb, unboundedCount, devices, NamedAmounts.NONE);
     }
 
-    /** The same with other named amounts. */
+    /** A copy with other named amounts. */
     @Internal
     public Usage with(NamedAmounts other) {
         return other.equals(amounts)
@@ -96,7 +96,7 @@ public record Usage(
         return of(group.resources(), coreCount, memoryMaxMb, devices).with(group.amounts());
     }
 
-    /** The same without a higher memory limit. */
+    /** What one allocation of the group would use without a higher memory limit. */
     public static Usage of(TaskGroup group) {
         return of(group, 0);
     }

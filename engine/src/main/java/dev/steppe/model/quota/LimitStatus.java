@@ -27,7 +27,8 @@ public final class LimitStatus {
     }
 
     /**
-     * What allocations hold. More than the amount after that was lowered, or while a successor awaits its predecessor.
+     * How much allocations hold. It may exceed the amount after the limit was lowered, or while a successor awaits its
+     * predecessor.
      */
     public long held() {
         return held;

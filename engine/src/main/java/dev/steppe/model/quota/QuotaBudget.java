@@ -26,7 +26,7 @@ public final class QuotaBudget {
     /** The usage without {@link #claimed} when the plan began. */
     private Usage live = Usage.NONE;
 
-    /** In the order in which they are checked. */
+    /** The limited resources, in the order in which they are checked. */
     private enum Dimension {
         CORES,
         CPU,
@@ -55,7 +55,10 @@ public final class QuotaBudget {
         return new QuotaBudget(quota, limit, used.plus(taken));
     }
 
-    /** The same for a job behind others that have {@code claimed} so much, and that count on the end of batch work. */
+    /**
+     * The budget of a job that waits behind other jobs, which have {@code claimed} so much and count on the end of
+     * batch work.
+     */
     public QuotaBudget behind(Usage claimed, boolean isBatch) {
         QuotaBudget budget = after(claimed);
         budget.yieldsLost = isBatch && !claimed.equals(Usage.NONE);
@@ -132,7 +135,7 @@ public final class QuotaBudget {
         before = yieldsLost ? before.minus(amounts) : before;
     }
 
-    /** So much of the usage with which the plan began does not count. */
+    /** Subtracts {@code amounts} from the usage, as if the plan had begun without them. */
     public void forget(Usage amounts) {
         release(amounts);
         before = before.minus(amounts);
@@ -185,12 +188,12 @@ public final class QuotaBudget {
         return true;
     }
 
-    /** Whether {@code need} has no {@link #shortage}. Spares the message. */
+    /** Whether {@code need} has no {@link #shortage}. Builds no message. */
     public boolean fits(Usage need) {
         return firstShortFor(need) == null;
     }
 
-    /** The same if the plan also gave back {@code freed}. */
+    /** Whether {@code need} would fit if the plan also released {@code freed}. */
     public boolean fitsWithout(Usage freed, Usage need) {
         Usage now = used;
         release(freed);

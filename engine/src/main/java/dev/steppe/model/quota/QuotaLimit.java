@@ -64,12 +64,12 @@ public record QuotaLimit(
         }
     }
 
-    /** Without named amounts. */
+    /** A limit without named amounts. */
     public QuotaLimit(int cpuMhz, int coreCount, int memoryMb, int memoryMaxMb, SortedMap<String, Integer> devices) {
         this(cpuMhz, coreCount, memoryMb, memoryMaxMb, devices, NamedAmounts.NONE);
     }
 
-    /** The same with a limit for a named amount. */
+    /** A copy with a limit for a named amount. */
     public QuotaLimit withAmount(String name, long amount) {
         return new QuotaLimit(
                 cpuMhz,
@@ -85,7 +85,7 @@ public record QuotaLimit(
         return new QuotaLimit(cpuMhz, UNLIMITED, memoryMb, UNLIMITED, new TreeMap<>());
     }
 
-    /** The same with a limit for the devices that match {@code name}. */
+    /** A copy with a limit for the devices that match {@code name}. */
     public QuotaLimit withDevices(String name, int count) {
         SortedMap<String, Integer> all = new TreeMap<>(devices);
         all.put(name, count);

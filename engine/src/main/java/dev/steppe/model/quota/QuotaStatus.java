@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * A quota and its use in one region.
  *
- * @param namespaces those that share it, ordered
- * @param used by their live allocations; above the limit if that was lowered
+ * @param namespaces the namespaces that share the quota, ordered
+ * @param used what their live allocations use; may exceed the limit if the limit was lowered
  */
 public record QuotaStatus(String name, QuotaLimit limit, List<String> namespaces, Usage used) {
     /** Takes an ordered copy. */

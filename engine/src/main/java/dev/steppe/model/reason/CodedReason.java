@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * and order do not depend on the wording. Immutable.
  */
 public final class CodedReason implements Comparable<CodedReason> {
-    /** A stored reason and its causes are at most so many, which bounds the recursion of their readers. */
+    /** The longest chain of a stored reason and its causes, which bounds the recursion of their readers. */
     static final int DEPTH_MAX = 8;
 
     private final ReasonCode code;
@@ -144,7 +144,7 @@ public final class CodedReason implements Comparable<CodedReason> {
         return arguments;
     }
 
-    /** By code, and then by the arguments. */
+    /** Orders by code, and then by the arguments. */
     @Override
     public int compareTo(CodedReason other) {
         int order = code == other.code ? 0 : code.code().compareTo(other.code.code());

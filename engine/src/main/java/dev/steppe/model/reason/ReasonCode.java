@@ -410,7 +410,7 @@ public final class ReasonCode {
         return List.copyOf(ALL.values());
     }
 
-    /** Empty if this build has no such code. */
+    /** The constant with this code; empty if this build has no such code. */
     static Optional<ReasonCode> named(String code) {
         return Optional.ofNullable(ALL.get(code));
     }

@@ -308,12 +308,12 @@ public final class ReleasedSpelling {
             return this;
         }
 
-        /** For a place whose holder keeps the reason itself. */
+        /** Builds the table for a record that stores the reason itself. */
         ReleasedSpelling sentences() {
             return build(false);
         }
 
-        /** For a place whose holder keeps only the text. */
+        /** Builds the table for a record that stores only the text. */
         ReleasedSpelling keys() {
             return build(true);
         }

@@ -44,7 +44,7 @@ final class Wording {
 
     /**
      * The strings that {@link #fill} this wording to {@code text}, each as short as possible; null if there are none.
-     * For a wording that has one gap for each of its parameters, and at least one.
+     * The wording must have one gap for each of its parameters, and at least one.
      */
     Object @Nullable [] match(String text) {
         String last = literals.get(gaps.size());

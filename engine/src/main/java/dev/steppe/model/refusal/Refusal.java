@@ -11,11 +11,11 @@ import java.util.TreeMap;
 /**
  * Why a request changed nothing. Programs read the code and the arguments; the message is for people.
  *
- * @param arguments one for each of {@link RefusalCode#parameters()}, by its name. Those named "allocation",
+ * @param arguments one for each of {@link RefusalCode#parameters()}, by its name. The arguments named "allocation",
  *     "evaluation", "deployment" and "node" are ids, as {@link IdFormat#ENGINE} writes them
  */
 public record Refusal(RefusalCode code, SortedMap<String, String> arguments) {
-    /** Refuses a missing argument, and an id that is none, with an {@link IllegalArgumentException}. */
+    /** Refuses a missing argument, and a malformed id, with an {@link IllegalArgumentException}. */
     public Refusal {
         Required.value("Refusal.code", code);
         arguments = Required.map("Refusal.arguments", arguments);

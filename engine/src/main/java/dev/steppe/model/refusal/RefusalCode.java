@@ -54,9 +54,9 @@ public enum RefusalCode {
     // Planning on request
     /** A scorer or a check of the embedder has thrown an exception. */
     PLANNING_FAILED(4, Category.WRONG_STATE, "{reason}"),
-    /** Of a dry run, where another request is answered {@code Busy}. */
+    /** Refuses a dry run where another request would be answered {@code Busy}. */
     ENGINE_BUSY(4, Category.WRONG_STATE, "{reason}"),
-    /** Of a dry run: the engine was closed, or a fault has ended it. */
+    /** Refuses a dry run because the engine was closed, or a fault has ended it. */
     ENGINE_ENDED(4, Category.WRONG_STATE, "{reason}"),
     DRY_RUN_OF_SEVERAL_REGIONS(
             4,
@@ -206,7 +206,7 @@ public enum RefusalCode {
     ROLLOUT_STAGED_BEFORE(Category.WRONG_STATE, "rollout {rollout} was registered here before, and is {status}"),
     VERSION_TOO_LOW(Category.VERSION_TOO_LOW, "version {version} of job {job} is not above {highest}, which is here"),
     DEPLOYMENT_NOT_PROMOTED(Category.WRONG_STATE, "deployment {deployment} is not promoted: {reason}"),
-    /** Of the first such group; {@code others} is empty, or names the further ones. */
+    /** Names the first group that lacks healthy canaries; {@code others} is empty, or names the further groups. */
     CANARIES_NOT_HEALTHY(
             Category.WRONG_STATE,
             "deployment {deployment} is not promoted: group {group} has {healthy}/{desired} healthy canaries{others}"),

@@ -9,7 +9,7 @@ public final class RefusedArgument extends IllegalArgumentException {
 
     private final RefusalCode code;
 
-    /** With the message and the code of {@code refusal}. */
+    /** An exception with the message and the code of {@code refusal}. */
     public RefusedArgument(Refusal refusal) {
         super(refusal.message());
         code = refusal.code();

@@ -41,7 +41,7 @@ public record Past(List<Mark> marks, @Nullable AllocationId lastAllocation) {
         return index;
     }
 
-    /** The same with one more mark, above all others; older marks that are no longer needed are dropped. */
+    /** A copy with one more mark, above all others; older marks that are no longer needed are dropped. */
     public Past with(Mark next) {
         List<Mark> kept = new ArrayList<>(marks);
         kept.add(next);
@@ -55,7 +55,7 @@ public record Past(List<Mark> marks, @Nullable AllocationId lastAllocation) {
         return new Past(kept, lastAllocation);
     }
 
-    /** The same after {@code id} was removed. */
+    /** This record after the allocation {@code id} was removed. */
     public Past without(AllocationId id) {
         boolean isLast = lastAllocation == null || lastAllocation.compareTo(id) < 0;
         return isLast ? new Past(marks, id) : this;

@@ -43,7 +43,7 @@ public record Retention(
         this(intervalMs, evaluationMs, batchMs, jobMs, deploymentMs, nodeMs, OUTCOME_MS);
     }
 
-    /** The same with another time for outcomes. */
+    /** A copy with another time for outcomes. */
     public Retention withOutcomeMs(long newOutcomeMs) {
         return new Retention(intervalMs, evaluationMs, batchMs, jobMs, deploymentMs, nodeMs, newOutcomeMs);
     }

@@ -57,8 +57,8 @@ public record Deployment(
      * @param requireProgressByMs log time at which it fails without progress; 0 = not armed
      * @param desiredTotal allocations to place
      * @param placedCount allocations placed for it so far
-     * @param healthyCount of those, how many are healthy
-     * @param unhealthyCount of those, how many are unhealthy
+     * @param healthyCount how many of the placed allocations are healthy
+     * @param unhealthyCount how many of the placed allocations are unhealthy
      * @param canaries state of the canaries
      */
     public record GroupState(
@@ -222,7 +222,10 @@ public record Deployment(
         return version.jobCreateIndex() == row.indexes().createIndex() && version.jobVersion() == row.version();
     }
 
-    /** Whether an operator has paused it while it waited for its turn, or for other regions. Not the hold of a job. */
+    /**
+     * Whether an operator has paused it while it waited for its turn, or for other regions. This is unrelated to the
+     * hold of a job.
+     */
     public boolean isHeld() {
         return membership != null && membership.isHeld();
     }
@@ -238,7 +241,10 @@ public record Deployment(
         return !status.isTerminal() && codedReason().code().equals(StatusReason.SUPERSEDED.code());
     }
 
-    /** Whether it fails for lack of health: until it is successful, unless it is paused or has promised not to. */
+    /**
+     * Whether a lack of health can fail the deployment. That holds from its start until it is successful, unless it is
+     * paused or has promised not to fail.
+     */
     @Internal
     public boolean needsHealth() {
         return status == DeploymentStatus.RUNNING

@@ -15,7 +15,7 @@ import java.util.Objects;
  *
  * @param rolloutId identity of the submission
  * @param region region of this deployment
- * @param regions in rollout order; those of the job, without the deferred ones
+ * @param regions the regions of the job that are not deferred, in rollout order
  * @param strategy how the version moves over them
  * @param sourceHash hash of the spec as submitted, before interpolation; equal in every region
  * @param stallAfterMs how long the deployment may be PENDING or BLOCKED without progress in any region
@@ -38,13 +38,13 @@ public record RolloutMembership(
         List<String> formerRegions,
         long statusSinceMs,
         List<StatusChange> history) {
-    /** Only repeated pauses make a history so long. */
+    /** The most changes in a history. Only repeated pauses make a history so long. */
     public static final int HISTORY_MAX = 64;
 
-    /** As {@code stallByMs}: an operator has paused the deployment while it was PENDING or BLOCKED. */
+    /** The value of {@code stallByMs} if an operator has paused the deployment while it was PENDING or BLOCKED. */
     public static final long HELD_MS = Long.MAX_VALUE - 1;
 
-    /** As {@code stallByMs}: the deployment is complete, and the next region starts once it is approved. */
+    /** The value of {@code stallByMs} if the deployment is complete, and the next region starts once it is approved. */
     public static final long UNAPPROVED_MS = Long.MAX_VALUE - 2;
 
     /**
@@ -135,8 +135,8 @@ public record RolloutMembership(
     }
 
     /**
-     * Whether a region that waits in {@code status} fails at its stall time. A complete region only does if the
-     * strategy says so: it serves the new version, and an operator can take it back.
+     * Whether a region that waits in {@code status} fails at its stall time. A complete region fails only if the
+     * strategy demands it: the region serves the new version, and an operator can roll it back.
      */
     public boolean failsStalled(DeploymentStatus status) {
         return switch (strategy.onStall()) {
@@ -213,7 +213,7 @@ public record RolloutMembership(
                 newHistory);
     }
 
-    /** The same membership with all that the region's copy of the job says of its rollout. */
+    /** The same membership with the strategy and the former regions from the region's copy of the job. */
     public RolloutMembership withStrategyOf(Multiregion multiregion) {
         Multiregion.Replaced replaced = multiregion.replaced();
         return new RolloutMembership(

@@ -9,7 +9,7 @@ import java.util.List;
  * @param regions in the order of the list, followed by deferred and dropped regions
  */
 public record RolloutReport(JobKey job, String rolloutId, long version, List<RegionPart> regions) {
-    /** As a time: there is none, or it is not known. */
+    /** The value of a time that does not exist, or is not known. */
     public static final long NO_TIME = -1;
 
     /** Takes an ordered copy. */
@@ -41,10 +41,12 @@ public record RolloutReport(JobKey job, String rolloutId, long version, List<Reg
             long dueMs,
             String waitsFor,
             long ageMs) {
-        /** As the status: the job lists the region, but the rollout goes on without it. */
+        /** The status of a region that the job lists, but without which the rollout goes on. */
         public static final String DEFERRED = "deferred";
 
-        /** As the status: the version no longer lists the region, which stops the job once the rollout succeeds. */
+        /**
+         * The status of a region that the version no longer lists. The region stops the job once the rollout succeeds.
+         */
         public static final String DROPPED = "dropped";
     }
 }

@@ -37,7 +37,7 @@ public record StagedSpec(
         this(spec, version, specHash, rolloutId, deploymentId, submitTimeMs, stagedIndex, null);
     }
 
-    /** The same above {@code older}. */
+    /** A copy that covers {@code older}. */
     public StagedSpec covering(@Nullable StagedSpec older) {
         return new StagedSpec(spec, version, specHash, rolloutId, deploymentId, submitTimeMs, stagedIndex, older);
     }

@@ -21,7 +21,7 @@ public record LogShift(long index, long term, long logTimeMs, long restoreIndex,
     /** No snapshot was ever restored. */
     public static final LogShift NONE = new LogShift(0, 0, 0, 0, 0);
 
-    /** The same without a fence. */
+    /** A copy without a fence. */
     public LogShift unfenced() {
         return new LogShift(index, term, logTimeMs, restoreIndex, 0);
     }

@@ -50,7 +50,7 @@ public final class Timeline {
         return new Timeline(List.copyOf(epochs), new long[0], new long[0], 0);
     }
 
-    /** Ascending; empty while the region is below level 2. */
+    /** The epochs in ascending order; empty while the region is below level 2. */
     public List<Epoch> epochs() {
         return epochs;
     }
@@ -90,7 +90,10 @@ public final class Timeline {
         return wallMsIn(lastEpoch(Epoch::logTimeMs, nowMs - JUMP_CONFIRMATION_MS), nowMs);
     }
 
-    /** Unix milliseconds that have passed with and without the recent jumps: the time for what cannot be undone. */
+    /**
+     * The earlier of the present Unix milliseconds with and without the recent jumps of the clock. Actions that cannot
+     * be undone use this time.
+     */
     public long confirmedWallMs(long nowMs) {
         return Math.min(wallMsIn(epochs.size() - 1, nowMs), steadyWallMs(nowMs));
     }
@@ -133,7 +136,7 @@ public final class Timeline {
         return markTimesMs[mark];
     }
 
-    /** The same with a further epoch, whose first entry gets a mark. */
+    /** A timeline with a further epoch, whose first entry gets a mark. */
     public Timeline with(Epoch epoch) {
         List<Epoch> all = new ArrayList<>(epochs);
         all.add(epoch);
@@ -141,7 +144,7 @@ public final class Timeline {
                 .withMark(epoch.firstIndex(), epoch.wallMs(epoch.logTimeMs()));
     }
 
-    /** The same with a mark behind all others. Amortized O(1). */
+    /** A timeline with a further mark behind all others. Amortized O(1). */
     public Timeline withMark(long index, long wallMs) {
         if (markCount > 0 && index <= markIndexes[markCount - 1]) {
             throw Invariant.broken("marks go back: index, index before", index, markIndexes[markCount - 1]);
@@ -163,7 +166,7 @@ public final class Timeline {
     }
 
     /**
-     * The same with only the last mark, and the marks that answer for some entries.
+     * A timeline with only the last mark, and the marks that give the times of the wanted entries.
      *
      * @param wantedIndexes passes these entries to its argument, in any order
      */

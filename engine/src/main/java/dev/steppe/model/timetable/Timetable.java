@@ -46,7 +46,7 @@ public final class Timetable {
     }
 
     /**
-     * The same for stored values; never throws. An unreadable timetable has no times, and {@link #problem} is the
+     * The timetable of stored values; never throws. An unreadable timetable has no times, and {@link #problem} is the
      * reason: the JDK of this server may lack a time zone that another server knows.
      */
     public static Timetable read(List<String> crons, String timeZone) {

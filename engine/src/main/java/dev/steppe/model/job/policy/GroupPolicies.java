@@ -29,12 +29,12 @@ public record GroupPolicies(
     public static final GroupPolicies OF_SERVICE =
             new GroupPolicies(Reschedule.OF_SERVICE, Migrate.DEFAULT, Disconnect.DEFAULT, 0, null);
 
-    /** The same with another reschedule policy. */
+    /** A copy with another reschedule policy. */
     public GroupPolicies withReschedule(Reschedule newReschedule) {
         return new GroupPolicies(newReschedule, migrate, disconnect, maxRunDurationMs, scaling);
     }
 
-    /** The same with another disconnect policy. */
+    /** A copy with another disconnect policy. */
     public GroupPolicies withDisconnect(Disconnect newDisconnect) {
         return new GroupPolicies(reschedule, migrate, newDisconnect, maxRunDurationMs, scaling);
     }

@@ -20,8 +20,8 @@ public record Migrate(int maxParallel, HealthSource health, long minHealthyTimeM
     public static final Migrate DEFAULT = new Migrate(1, HealthSource.CHECKS, 10_000, 300_000);
 
     /**
-     * The rules by which an allocation outside a deployment is healthy: each of these that differs from its default,
-     * and otherwise that of {@code update}. No operator sets the health of such an allocation.
+     * The rules by which an allocation outside a deployment is healthy: each value of this block that differs from its
+     * default, and otherwise the value of {@code update}. No operator sets the health of such an allocation.
      */
     @Internal
     public Update healthRules(Update update) {
@@ -29,7 +29,7 @@ public record Migrate(int maxParallel, HealthSource health, long minHealthyTimeM
         long minMs = minHealthyTimeMs == DEFAULT.minHealthyTimeMs ? update.minHealthyTimeMs() : minHealthyTimeMs;
         long deadlineMs =
                 healthyDeadlineMs == DEFAULT.healthyDeadlineMs ? update.healthyDeadlineMs() : healthyDeadlineMs;
-        boolean isAttainable = minMs < deadlineMs; // Each block is by itself, but a mix of the two need not be.
+        boolean isAttainable = minMs < deadlineMs; // A mix of two valid blocks may be unattainable.
         return update.toBuilder()
                 .health(isOwnSource ? health : update.health())
                 .minHealthyTimeMs(isAttainable ? minMs : minHealthyTimeMs)
