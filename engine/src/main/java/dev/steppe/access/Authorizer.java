@@ -27,12 +27,12 @@ public final class Authorizer {
 
     private final Predicate<StateView> areAclsEnforced;
 
-    /** For a server that enforces ACLs once its region has any. */
+    /** An authorizer for a server that enforces ACLs once its region has any. */
     public Authorizer() {
         this(view -> AclTables.marker(view) != null);
     }
 
-    /** For a server that enforces ACLs in the given states. */
+    /** An authorizer for a server that enforces ACLs in the given states. */
     public Authorizer(Predicate<StateView> areAclsEnforced) {
         this.areAclsEnforced = areAclsEnforced;
     }

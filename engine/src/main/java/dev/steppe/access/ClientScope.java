@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of one client, for one request. A node belongs to the client that it names in
- * {@link Node#CLIENT_ATTRIBUTE}. A node that names none is open to every client, and without certificates every node
- * is.
+ * {@link Node#CLIENT_ATTRIBUTE}. A node that names no client is open to every client. Without certificates, every node
+ * is open.
  *
  * @param warnedClientIds the clients that were logged for using an open node; each is logged once
  */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * The sender of a request, as its entrance has identified it.
  *
  * @param clientId the number in the certificate of a client; 0 for all others, and where there are no certificates
- * @param rights those of its token; {@link Rights#UNKNOWN} for all kinds but {@link Kind#TOKEN}
+ * @param rights the rights of its token; {@link Rights#UNKNOWN} for all kinds but {@link Kind#TOKEN}
  */
 public record Principal(Kind kind, long clientId, Rights rights) {
     /** This process, or another server of the region. */

@@ -33,7 +33,7 @@ public final class RightsCache {
         return secret.isEmpty() ? generationOf(view).anonymous() : resolveHash(Secrets.hash(secret), view, wallTimeMs);
     }
 
-    /** The same for the {@linkplain Secrets#hash hash} of a secret, so that a stream need not keep the secret. */
+    /** The rights for the {@linkplain Secrets#hash hash} of a secret, so that a stream need not keep the secret. */
     public Rights resolveHash(String secretHash, StateView view, long wallTimeMs) {
         Map<String, Rights> byHash = generationOf(view).byHash();
         Rights rights = byHash.get(secretHash);

@@ -30,7 +30,7 @@ public final class RightsTransfer {
         return respond(request.requestId(), rights, view, hasAcls, copiesTokens);
     }
 
-    /** The same for rights that were found already, such as those of a workload identity. */
+    /** The response for rights that were found already, such as those of a workload identity. */
     public static TokenRights respond(
             long requestId, Rights rights, StateView view, boolean hasAcls, boolean copiesTokens) {
         return new TokenRights(
@@ -54,7 +54,9 @@ public final class RightsTransfer {
         return token == null ? Opaque.NONE : AclTables.TOKENS.values().encode(token);
     }
 
-    /** The rights in the response for {@code secretHash}, regardless of expiry. An unreadable row leaves none. */
+    /**
+     * The rights in the response for {@code secretHash}, regardless of expiry. An unreadable row results in no rights.
+     */
     public static Rights rights(String secretHash, TokenRights response) {
         try {
             List<AclPolicy> policies = response.policies().stream()

@@ -35,7 +35,10 @@ public final class TemplateRightsCache {
         return view.keyValue(STRICT_KEY) != null;
     }
 
-    /** The same instance as before while the rights are equal, so a new token is no change. */
+    /**
+     * The rights in {@code view}. Returns the same instance as before while the rights are equal, so a new token is no
+     * change.
+     */
     @SuppressWarnings("ReferenceEquality") // A restored snapshot may have an equal marker and other policies.
     public TemplateRights in(StateView view) {
         if (!areAclsEnforced.test(view)) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     {@code client} is {@code COMPLETE} or {@code FAILED}
  * @param message for people, such as the cause of a failure; empty keeps the one before. Of a longer one, the first
  *     {@link #MESSAGE_MAX_CHARS} are kept, ending in three dots, so that the outcome is not lost with it
- * @param ending {@code TIMED_OUT}, {@code STOPPED} or {@code LOST}; null if {@code client} says everything. An outcome
- *     that is passed here decides {@code client}. Below apply level 4, these three are stored as failures
+ * @param ending {@code TIMED_OUT}, {@code STOPPED} or {@code LOST}; null if {@code client} alone describes the state.
+ *     An outcome that is passed here decides {@code client}. Below apply level 4, these three are stored as failures
  */
 public record AllocationReport(
         AllocationId id,
@@ -50,47 +50,48 @@ public record AllocationReport(
         this.message = whole.length() > MESSAGE_MAX_CHARS ? whole.substring(0, MESSAGE_MAX_CHARS - 3) + "..." : whole;
     }
 
-    /** Without an ending. */
+    /** A report without an ending. */
     public AllocationReport(
             AllocationId id, Allocation.ClientStatus client, Allocation.Health health, @Nullable String message) {
         this(id, client, health, message, null);
     }
 
-    /** Without a message. */
+    /** A report without a message. */
     public AllocationReport(AllocationId id, Allocation.ClientStatus client, Allocation.Health health) {
         this(id, client, health, "");
     }
 
-    /** It has started, and is healthy. */
+    /** Reports that the allocation has started, and is healthy. */
     public static AllocationReport running(AllocationId id) {
         return new AllocationReport(id, Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
     }
 
-    /** It has done its work, or has ended because the region stopped it. */
+    /** Reports that the allocation has done its work, or has ended because the region stopped it. */
     public static AllocationReport complete(AllocationId id) {
         return new AllocationReport(id, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
     }
 
-    /** It has ended for this reason, and is rescheduled as its group says. */
+    /** Reports that the allocation has failed for this reason. It is rescheduled by the policy of its group. */
     public static AllocationReport failed(AllocationId id, String message) {
         return new AllocationReport(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN, message);
     }
 
-    /** The worker has ended it at its time limit. That counts as a failed attempt. */
+    /** Reports that the worker has ended the allocation at its time limit. That counts as a failed attempt. */
     public static AllocationReport timedOut(AllocationId id) {
         return ended(id, Allocation.Outcome.TIMED_OUT);
     }
 
     /**
-     * It has ended with that outcome. {@code STOPPED} means that the worker has ended it early, and counts as a failed
-     * attempt. {@code LOST} means that the worker no longer has it; it is replaced like the work of a lost node.
+     * Reports that the allocation has ended with that outcome. {@code STOPPED} means that the worker has ended it
+     * early, and counts as a failed attempt. {@code LOST} means that the worker no longer has it; it is replaced like
+     * the work of a lost node.
      */
     public static AllocationReport ended(AllocationId id, Allocation.Outcome outcome) {
         Required.value("outcome", outcome);
         return new AllocationReport(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN, "", outcome);
     }
 
-    /** The same with a message. */
+    /** The same report with a message. */
     public AllocationReport withMessage(String newMessage) {
         return new AllocationReport(id, client, health, newMessage, ending);
     }

@@ -37,7 +37,10 @@ final class BusyRetries {
                         : CompletableFuture.completedFuture(response));
     }
 
-    /** Waits between half of the delay and all of it, so that callers who were refused together return apart. */
+    /**
+     * Waits between half of the delay and all of it, so that callers who were refused together retry at different
+     * times.
+     */
     private CompletableFuture<EngineAnswer> later(int number, long delayMs) {
         long waitMs = ThreadLocalRandom.current().nextLong(delayMs / 2, delayMs + 1);
         return CompletableFuture.completedFuture(number)

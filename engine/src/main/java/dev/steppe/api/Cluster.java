@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memberId which of {@code members} this engine is
  * @param members the first servers, equal for all of them: 1, 3, 5 or 7. Each uses two ports: {@link Member#port()} for
- *     the log, and the next one for requests. After a change of members the ones in the log count
+ *     the log, and the next one for requests. After a change of members, the membership in the log counts
  * @param credentials for all connections; null for plaintext, which is allowed only on loopback addresses
  * @param isJoining this engine is added to a cluster that exists, see {@link #joining()}
  * @param isNonVoting see {@link #nonVoting()}; such an engine is always joining

@@ -35,13 +35,13 @@ public record DryRun(
         List<GroupPlan> groups,
         QueueStatus.@Nullable Place queuePlace,
         @Nullable RefusalCode refusalCode) {
-    /** Of a job that would be accepted, or of whose refusal only the message is known. */
+    /** The result for a job that would be accepted, or whose refusal has only a message. */
     public DryRun(
             String refusal, long index, long version, List<GroupPlan> groups, QueueStatus.@Nullable Place queuePlace) {
         this(refusal, index, version, groups, queuePlace, null);
     }
 
-    /** Of a job that would not wait. */
+    /** The result for a job that would not wait. */
     public DryRun(String refusal, long index, long version, List<GroupPlan> groups) {
         this(refusal, index, version, groups, null);
     }
@@ -58,7 +58,7 @@ public record DryRun(
         return new DryRun(message, 0, -1, List.of());
     }
 
-    /** The same with a code. */
+    /** The job would be refused with the message and the code of {@code refusal}. */
     public static DryRun refused(Refusal refusal) {
         return new DryRun(refusal.message(), 0, -1, List.of(), null, refusal.code());
     }
@@ -98,7 +98,7 @@ public record DryRun(
     /**
      * What would happen to one group.
      *
-     * @param changes how many allocations each change concerns; without those that concern none
+     * @param changes how many allocations each change concerns; changes that concern no allocation are left out
      * @param placements the new allocations
      * @param failure why some allocations found no node, or would keep their time limit; null if there are none
      * @param nodes the verdict of each ready node in the job's datacenters and pool, for the allocation that found no
@@ -216,10 +216,11 @@ public record DryRun(
      * @param conditions the constraints to remove together, as written in the job; may be empty
      * @param amounts of that node
      * @param sentence the remedy in words
-     * @param lessAmounts the same as {@code less} for named amounts
-     * @param lessLimits the same for the limits of the region
-     * @param lessCores the same for reserved cores
-     * @param lessDeviceThousandths the same for devices, by the name with which they are requested
+     * @param lessAmounts the named amounts by which to reduce the request
+     * @param lessLimits by how much to reduce the request for limits of the region
+     * @param lessCores how many fewer cores to reserve
+     * @param lessDeviceThousandths how many fewer thousandths of devices to request, by the name with which they are
+     *     requested
      */
     public record Remedy(
             String group,
@@ -232,7 +233,7 @@ public record DryRun(
             NamedAmounts lessLimits,
             int lessCores,
             SortedMap<String, Long> lessDeviceThousandths) {
-        /** Without a change of named amounts, limits, cores or devices. */
+        /** A remedy without a change of named amounts, limits, cores or devices. */
         public Remedy(
                 String group,
                 String nodeId,

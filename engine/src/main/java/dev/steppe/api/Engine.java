@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A scheduler, durable in its directory; alone, or one of several that keep the same state
- * ({@link EngineConfig.Builder#cluster}), where each takes every request. Methods may be called from any thread and do
- * not block, except reads after the opening ({@link #view()}) and, rarely, {@link #heartbeat}. With
+ * ({@link EngineConfig.Builder#cluster}), where each member accepts every request. Methods may be called from any
+ * thread and do not block, except reads after the opening ({@link #view()}) and, rarely, {@link #heartbeat}. With
  * {@link EngineThreads#INVOKED} the engine works only inside {@link #doWork()}, which one thread calls. Futures are
  * completed on a thread of the engine, or on the thread that drives it: run dependents that block, including
  * {@link #close()}, on an executor of your own, such as that of {@link EngineConfig.Builder#callbacks}. Where a
@@ -123,14 +123,14 @@ public interface Engine extends WorkControl, AutoCloseable {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 
-    /** The same over TLS with these credentials, whose certificate must name a server. */
+    /** Like {@link #serveWorkers(String)}, over TLS with these credentials, whose certificate must name a server. */
     default WorkerServer serveWorkers(String address, TlsCredentials credentials) throws OperatingFault {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 
     /**
-     * Registers a node, or changes its attributes and capacity. What no longer fits is evicted, the least important
-     * first. A node that a client has described keeps its allocations on parts that the client merely misses.
+     * Registers a node, or changes its attributes and capacity. Allocations that no longer fit are evicted, the least
+     * important first. A node that a client has described keeps its allocations on parts that the client merely misses.
      */
     CompletableFuture<EngineAnswer> register(Node node);
 
@@ -177,9 +177,9 @@ public interface Engine extends WorkControl, AutoCloseable {
      * Submits many jobs, each with the checks, the rights and the answer that it would have alone; the answers are in
      * the order of the jobs. Only a few hundred are under way at a time, so the list may have any length.
      *
-     * <p>Jobs that await others of the list are submitted after those, whatever their position, and run again if one of
-     * those begins a new run. They are not submitted unless those were accepted. After {@code Busy} or {@code Unknown},
-     * submit the same list again ({@code engine/docs/jobs/dependencies.md#submitting-jobs-together}).
+     * <p>A job that awaits other jobs of the list is submitted after them, whatever its position, and only if they were
+     * accepted. It runs again if one of them begins a new run. After {@code Busy} or {@code Unknown}, submit the same
+     * list again ({@code engine/docs/jobs/dependencies.md#submitting-jobs-together}).
      */
     default CompletableFuture<List<EngineAnswer>> submitAll(List<Job> jobs) {
         return new Submissions(this, Required.list("jobs", jobs)).answers();
@@ -274,8 +274,8 @@ public interface Engine extends WorkControl, AutoCloseable {
     }
 
     /**
-     * Sets the health of a running allocation by hand, for groups whose health is {@code MANUAL}. For others it counts
-     * until the client reports again.
+     * Sets the health of a running allocation by hand, for groups whose health is {@code MANUAL}. For other groups,
+     * this health counts until the client reports again.
      */
     default CompletableFuture<EngineAnswer> setHealth(AllocationId allocation, Allocation.Health health) {
         return notSupported();
@@ -302,8 +302,8 @@ public interface Engine extends WorkControl, AutoCloseable {
     }
 
     /**
-     * The same for the jobs of one node pool, which is stored if it is not yet. Refused for {@code default} and
-     * {@code all}, which follow the region.
+     * Sets when the waiting jobs of one node pool hold nodes. Stores the pool if it is not stored yet. Refused for
+     * {@code default} and {@code all}, which follow the region.
      *
      * @param config null = the pool follows the region again
      */
@@ -325,17 +325,17 @@ public interface Engine extends WorkControl, AutoCloseable {
     }
 
     /**
-     * Sets the default and the highest time limit of batch work in the built-in node pools, and in those without their
-     * own ({@code engine/docs/jobs/jobs.md#default-and-highest-time-limits}). Stored jobs keep their limits. Refused
-     * below apply level 5.
+     * Sets the default and the highest time limit of batch work in the built-in node pools, and in pools without a
+     * policy of their own ({@code engine/docs/jobs/jobs.md#default-and-highest-time-limits}). Stored jobs keep their
+     * limits. Refused below apply level 5.
      */
     default CompletableFuture<EngineAnswer> setTimeLimits(TimeLimitPolicy policy) {
         return notSupported();
     }
 
     /**
-     * The same for the jobs of one node pool, which is stored if it was not. Refused for {@code default} and
-     * {@code all}, which follow the region.
+     * Sets the default and the highest time limit for the jobs of one node pool. Stores the pool if it is not stored
+     * yet. Refused for {@code default} and {@code all}, which follow the region.
      *
      * @param policy replaces both times of the region; null = the pool follows the region again
      */
@@ -343,7 +343,7 @@ public interface Engine extends WorkControl, AutoCloseable {
         return notSupported();
     }
 
-    /** What applies to the jobs of this pool in the newest state: its own policy, or else that of the region. */
+    /** The policy for the jobs of this pool in the newest state: its own policy, or else that of the region. */
     default TimeLimitPolicy timeLimits(String nodePool) {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
@@ -470,12 +470,15 @@ public interface Engine extends WorkControl, AutoCloseable {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 
-    /** The same as {@link #watch(long, Consumer, Executor)} from index 0: the first change has the whole state. */
+    /** Calls {@link #watch(long, Consumer, Executor)} from index 0: the first change has the whole state. */
     default Subscription watch(Consumer<? super StateChange> listener, Executor executor) {
         return watch(0, listener, executor);
     }
 
-    /** The same on the executor of {@link EngineConfig.Builder#callbacks}; refused with a message if there is none. */
+    /**
+     * Like {@link #watch(long, Consumer, Executor)}, on the executor of {@link EngineConfig.Builder#callbacks}; refused
+     * with a message if no executor is set.
+     */
     default Subscription watch(long sinceIndex, Consumer<? super StateChange> listener) {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
@@ -586,7 +589,7 @@ public interface Engine extends WorkControl, AutoCloseable {
 
     /**
      * Makes a learner a voter. Waits up to 10 s until the learner has the whole log, and is then refused: try again.
-     * Keep an odd number of voters, as an even one survives no more losses than one less.
+     * Keep an odd number of voters, as four voters, for example, survive no more losses than three.
      */
     default CompletableFuture<EngineAnswer> promoteMember(int memberId) {
         return notSupported();

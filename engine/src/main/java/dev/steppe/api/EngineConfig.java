@@ -144,7 +144,7 @@ public record EngineConfig(
     }
 
     /**
-     * Without other regions.
+     * An engine without other regions.
      *
      * @deprecated use {@link #builder()}
      */
@@ -177,7 +177,7 @@ public record EngineConfig(
     }
 
     /**
-     * With the default rollout watcher.
+     * An engine with the default rollout watcher.
      *
      * @deprecated use {@link #builder()}
      */
@@ -208,7 +208,7 @@ public record EngineConfig(
     }
 
     /**
-     * Alone, without an executor for callbacks.
+     * An engine that is alone, without an executor for callbacks.
      *
      * @deprecated use {@link #builder()}
      */
@@ -226,7 +226,7 @@ public record EngineConfig(
     }
 
     /**
-     * Without a fault callback: faults are only logged.
+     * An engine without a fault callback: faults are only logged.
      *
      * @deprecated use {@link #builder()}
      */
@@ -243,7 +243,7 @@ public record EngineConfig(
     }
 
     /**
-     * With the default retention, no history and no fault callback.
+     * An engine with the default retention, no history and no fault callback.
      *
      * @deprecated use {@link #builder()}
      */
@@ -294,7 +294,7 @@ public record EngineConfig(
 
     /**
      * A copy for an engine that keeps its state together with others. Their region is the same. Clusters that can reach
-     * each other have different regions, and with TLS certificates of their own.
+     * each other must have different regions and, if they use TLS, certificates of their own.
      *
      * @deprecated use {@link Builder#cluster}
      */
@@ -496,8 +496,8 @@ public record EngineConfig(
         }
 
         /**
-         * Keeps the state together with other engines of the same region. Clusters that can reach each other have
-         * different regions, and with TLS certificates of their own.
+         * Keeps the state together with other engines of the same region. Clusters that can reach each other must have
+         * different regions and, if they use TLS, certificates of their own.
          */
         public Builder cluster(Cluster newCluster) {
             cluster = Required.value("cluster", newCluster);

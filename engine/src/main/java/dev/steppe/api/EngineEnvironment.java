@@ -32,17 +32,17 @@ public final class EngineEnvironment {
         return isInMemory;
     }
 
-    /** Null for the platform's clocks. */
+    /** The clock that replaces the platform's clocks; null if they are not replaced. */
     public @Nullable InstantSource clock() {
         return clock;
     }
 
-    /** In the order in which they run. */
+    /** The added checks, in the order in which they run. */
     public List<FeasibilityCheck> checks() {
         return checks;
     }
 
-    /** In the order in which they were added. */
+    /** The added scorers, in the order in which they were added. */
     public List<Scorer> scorers() {
         return scorers;
     }

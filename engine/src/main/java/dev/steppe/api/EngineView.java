@@ -82,9 +82,9 @@ public interface EngineView {
     }
 
     /**
-     * The progress at the end of the job's last run, with its {@linkplain Progress#message() message}. That of a batch
-     * or sysbatch job outlives the job for {@code Retention.outcomeMs()}. Empty while the job is unfinished, and if
-     * nothing is known of it.
+     * The progress at the end of the job's last run, with its {@linkplain Progress#message() message}. The outcome of a
+     * batch or sysbatch job outlives the job for {@code Retention.outcomeMs()}. Empty while the job is unfinished, and
+     * if nothing is known of it.
      */
     default Optional<Progress> outcome(JobKey job) {
         throw notSupported();
@@ -156,7 +156,7 @@ public interface EngineView {
         throw notSupported();
     }
 
-    /** The node pools that were stored, ordered by name. Pools that nodes are in exist without that. */
+    /** The node pools that were stored, ordered by name. A pool that has nodes exists even if it was never stored. */
     default List<NodePool> nodePools() {
         throw notSupported();
     }

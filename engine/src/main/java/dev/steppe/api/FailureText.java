@@ -21,7 +21,7 @@ final class FailureText {
     private final List<Throwable> chain = new ArrayList<>();
 
     private final List<String> lines = new ArrayList<>();
-    /** Whether a logger can print it by itself. */
+    /** Whether a logger can print the failure by itself. */
     private boolean isPrintable = true;
     /** Whether the last failure of the chain has a cause that was not read. */
     private boolean hasFurtherCauses;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class HandlerThreads implements AutoCloseable {
     static final long IDLE_MAX_MS = 10_000;
 
-    /** About as long as a call takes, which is what the wait saves. */
+    /** The longest wait in {@link #awaitBegun}: about the duration of the call to the engine that the wait saves. */
     private static final long BEGIN_MAX_NS = 500_000;
 
     private final String idleName;
@@ -112,7 +112,7 @@ final class HandlerThreads implements AutoCloseable {
 
     private final class Runner {
         private final Thread thread = new Thread(this::work, idleName);
-        /** Whether it counts as waking. Guarded by the lock. */
+        /** Whether this thread counts in {@code wakingCount}. Guarded by the lock. */
         private boolean isWaking = true;
 
         private void work() {
@@ -175,7 +175,7 @@ final class HandlerThreads implements AutoCloseable {
                         return isWaking;
                     }
                 }
-                Thread.interrupted(); // With the interrupt that a handler has left, it would not park.
+                Thread.interrupted(); // An interrupt that a handler has left would prevent parking.
                 LockSupport.parkNanos(this, leftNs);
             }
         }

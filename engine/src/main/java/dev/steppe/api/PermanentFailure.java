@@ -11,7 +11,7 @@ public class PermanentFailure extends RuntimeException {
         super(message);
     }
 
-    /** The same with its cause. */
+    /** A failure with this reason and its cause. */
     public PermanentFailure(@Nullable String message, Throwable cause) {
         super(message, cause);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param state whether the job is converged, and what it waits for otherwise; a job that does not exist is converged
  */
 public record Placements(List<Allocation> running, List<GroupFailure> failures, JobState state) {
-    /** Of a job that waits for nothing but its {@code failures}. */
+    /** The placements of a job that waits for nothing but its {@code failures}. */
     public Placements(List<Allocation> running, List<GroupFailure> failures) {
         this(running, failures, stateOf(failures));
     }

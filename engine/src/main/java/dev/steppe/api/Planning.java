@@ -87,7 +87,7 @@ public final class Planning {
         return withinHeap(jobs, () -> planner.place(newRegion(/* mayOverfill= */ false), jobs, goal));
     }
 
-    /** {@code search} gets a region with the running work, all of which is its items. */
+    /** {@code search} gets a region with the running work. Every live allocation is an item of the search. */
     private <T> T searchWithinHeap(RebalanceGoal goal, Function<OfflineRegion, T> search) {
         return withinHeap(Required.value("goal", goal).job().stream().toList(), () -> {
             long liveCount =
@@ -131,8 +131,8 @@ public final class Planning {
     }
 
     /**
-     * The same at the lowest cost by the terms of the goal. With {@link RebalanceGoal.Builder#price}, the nodes of the
-     * result are those to buy.
+     * Places the jobs like {@link #place(List)}, at the lowest cost by the terms of the goal. With
+     * {@link RebalanceGoal.Builder#price}, the nodes of the result are those to buy.
      *
      * @throws IllegalArgumentException also for a goal that is about running work: room, repair, a pool or a namespace
      */
@@ -151,8 +151,8 @@ public final class Planning {
     }
 
     /**
-     * The same for a program that stops all these allocations before it starts any. Only the final arrangement is
-     * valid, so it may be better: two full nodes can swap.
+     * Plans moves like {@link #rebalance}, for a program that stops all moved allocations before it starts any. Only
+     * the final arrangement is valid, so it may be better: two full nodes can swap.
      */
     public List<Move> rearrange(RebalanceGoal goal, int movesMax) {
         return searchWithinHeap(goal, region -> rebalancer.arrange(region.view(), goal, movesMax));
@@ -207,7 +207,7 @@ public final class Planning {
             return this;
         }
 
-        /** Adds a check. Those of the class path are not loaded. */
+        /** Adds a check. Checks on the class path are not loaded. */
         public Builder check(FeasibilityCheck check) {
             checks.add(Required.value("check", check));
             return this;

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Translates between the records of {@link Engine#sync} and the messages of {@link Engine#exchange}, at the entrance of
  * an engine and in {@link Worker#start}.
  *
- * <p>The records get no components, so three things travel in values that release 1.1 reads without harm. A leaving
- * worker names an id that no allocation has among those that it stops. A failing service is named there with its term
- * negated. A lease without stored ends is a {@code BUSY} response with a lease.
+ * <p>The released records get no new components, so three facts are encoded in values that release 1.1 reads without
+ * harm. A leaving worker adds an id that no allocation has to the list {@code stopping}. A failing service is named
+ * there with its term negated. A lease without stored ends is a {@code BUSY} response with a lease.
  */
 @Internal
 public final class ReleasedCalls {
@@ -116,7 +116,7 @@ public final class ReleasedCalls {
 
     /**
      * The work with the times that a worker needs, from which {@link #released(Work)} gets the start back. A start does
-     * not say whether a deployment or a move awaits its health, so it takes the longer times of the two.
+     * not show whether a deployment or a move awaits its health, so it takes the longer times of the two.
      */
     public static Work current(Start start) {
         TaskGroup group = start.group();

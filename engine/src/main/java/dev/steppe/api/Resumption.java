@@ -19,7 +19,7 @@ public record Resumption(EngineAnswer answer, List<JobKey> jobs) {
         jobs = Required.list("Resumption.jobs", jobs);
     }
 
-    /** Has the answer under the name of its kind, and none if the engine was busy. */
+    /** The JSON form, with one field for each kind of answer. All three are null if the engine was busy. */
     record Json(
             EngineAnswer.@Nullable Accepted accepted,
             EngineAnswer.@Nullable Refused refused,

@@ -35,7 +35,7 @@ public final class RetryPolicy {
         this.maxDelay = maxDelay;
     }
 
-    /** The first failure is the last. */
+    /** A policy without retries. */
     public static RetryPolicy none() {
         return NONE;
     }
@@ -46,8 +46,8 @@ public final class RetryPolicy {
     }
 
     /**
-     * The same with a delay that doubles up to {@code maxDelay}. It then begins anew after an attempt that has run for
-     * longer than that.
+     * Up to {@code count} further attempts, at most 100, with a delay that doubles up to {@code maxDelay}. The delay
+     * then begins anew after an attempt that has run for longer than {@code maxDelay}.
      */
     public static RetryPolicy exponential(int count, Duration firstDelay, Duration maxDelay) {
         if (Required.value("firstDelay", firstDelay).toMillis() == 0) {

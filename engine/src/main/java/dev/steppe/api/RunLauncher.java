@@ -7,8 +7,8 @@ import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the runs of a {@link Worker} their threads. A run that gets none is no failed attempt: it waits here, and is
- * offered again. Owned by the worker's thread, except for {@link #isShutDown}.
+ * Gives the runs of a {@link Worker} their threads. A run that gets no thread does not count as a failed attempt: it
+ * waits here, and is offered again. Owned by the worker's thread, except for {@link #isShutDown}.
  */
 final class RunLauncher {
     private static final System.Logger LOG = System.getLogger("dev.steppe");
@@ -29,7 +29,7 @@ final class RunLauncher {
         threads = new HandlerThreads(nodeId, HandlerThreads.IDLE_MAX_MS);
     }
 
-    /** Runs that wait already go first. */
+    /** Starts or queues the run. Runs that are already waiting go first. */
     void launch(WorkRun run) {
         if (!rejected.isEmpty() || !offer(run)) {
             rejected.add(run);
@@ -86,7 +86,7 @@ final class RunLauncher {
     boolean isShutDown() {
         try {
             return executor instanceof ExecutorService service && service.isShutdown();
-        } catch (IllegalStateException managed) { // The executors of Jakarta EE refuse all calls about their life.
+        } catch (IllegalStateException managed) { // The executors of Jakarta EE refuse all lifecycle methods.
             return false;
         }
     }

@@ -90,7 +90,10 @@ public final class SessionRequest {
                 : reports.get(position).id();
     }
 
-    /** Likewise the health of that report if it otherwise says only that the work runs; null if it says more. */
+    /**
+     * The health in that report if it otherwise reports only that the work runs; null if it reports more. Like
+     * {@link #idAt}, it allocates nothing.
+     */
     @Internal
     public @Nullable Health plainHealthAt(int position) {
         if (reports instanceof ReleasedCalls.Reports released) {

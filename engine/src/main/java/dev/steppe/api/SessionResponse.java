@@ -43,14 +43,14 @@ public final class SessionResponse {
     }
 
     /**
-     * What became of the call. {@code ACCEPTED} renews the lease, also if the news {@linkplain #isStored was not
-     * stored}.
+     * What became of the call. {@code ACCEPTED} renews the lease, also if the reported changes {@linkplain #isStored
+     * were not stored}.
      */
     public Status status() {
         return status;
     }
 
-    /** The index of that state; 0 if the call was {@code BUSY} or {@code REFUSED}. */
+    /** The index of the state from which the response was made; 0 if the call was {@code BUSY} or {@code REFUSED}. */
     public long index() {
         return index;
     }
@@ -83,13 +83,13 @@ public final class SessionResponse {
 
     /**
      * The ids of the request that the engine does not know on this node: the worker has altered them, or their rows
-     * were collected. Their reports were dropped. Those that were reported as running are in {@link #stop} too.
+     * were collected. Their reports were dropped. The ids that were reported as running are in {@link #stop} too.
      */
     public List<AllocationId> unknown() {
         return unknown;
     }
 
-    /** For people: why the call was not accepted, or its news not stored; otherwise empty. */
+    /** A message for people: why the call was not accepted, or why its changes were not stored; otherwise empty. */
     public String message() {
         return message;
     }

@@ -41,7 +41,7 @@ final class StartedWork {
         return work;
     }
 
-    /** How it runs. */
+    /** The current report of the running work. */
     WorkReport report() {
         return report;
     }
@@ -87,7 +87,7 @@ final class StartedWork {
         return true;
     }
 
-    /** Returns whether the report has changed. A verdict is final, as that of a client is. */
+    /** Returns whether the report has changed. A verdict on health is final, like the verdict of a client. */
     boolean judge(long nowMs) {
         if (nowMs >= healthyMs) {
             healthyMs = NEVER;
@@ -116,7 +116,7 @@ final class StartedWork {
         report = report.toBuilder().stopping(true).build();
     }
 
-    /** Its end if it is being stopped; otherwise null. */
+    /** The final report of work that is being stopped; otherwise null. */
     @Nullable
     WorkReport endAfterStop() {
         return stopReason == null ? null : WorkReport.ended(work.id(), Outcome.LOST, stopReason);

@@ -3,7 +3,7 @@ package dev.steppe.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does the tasks of one {@link TaskType}, several at a time.
+ * Runs the tasks of one {@link TaskType}, several at a time.
  *
  * @param <I> the input
  * @param <O> the result

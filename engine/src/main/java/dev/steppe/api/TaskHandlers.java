@@ -32,8 +32,8 @@ final class TaskHandlers {
     }
 
     /**
-     * The node with the attributes that attract these tasks. A node that names a driver gets no job without one, which
-     * keeps such jobs from a worker that has nothing but these handlers.
+     * The node with the attributes that attract these tasks. A node that names a driver gets no job that lacks a
+     * driver. That keeps such jobs away from a worker that has only these handlers.
      */
     Node announcedBy(Node node, boolean runsJobs) {
         if (isEmpty()) {

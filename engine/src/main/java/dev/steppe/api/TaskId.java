@@ -50,7 +50,10 @@ public final class TaskId<O extends @Nullable Object> {
         return new TaskId<>(type, type.name() + "/" + ORIGIN + lettersOf(COUNT.incrementAndGet()));
     }
 
-    /** With digits that span more than 31 characters, neighbouring ids would share the hash code of their text. */
+    /**
+     * Writes the count in base 26. With an alphabet that spans more than 31 characters, neighbouring ids would share
+     * the hash code of their text.
+     */
     private static String lettersOf(long count) {
         StringBuilder letters = new StringBuilder();
         for (long rest = count; rest > 0; rest /= LETTER_COUNT) {

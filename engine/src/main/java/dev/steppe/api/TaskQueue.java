@@ -25,8 +25,9 @@ public interface TaskQueue {
     <O extends @Nullable Object> CompletableFuture<TaskId<O>> submit(TaskRequest<O> request);
 
     /**
-     * The same for any number of tasks, which may await each other in any order. Completes with their ids in the order
-     * of the list. It is no transaction: if it fails, some tasks may run. Submit the same list again to add the others.
+     * Submits any number of tasks like {@link #submit(TaskRequest)}. They may await each other in any order. Completes
+     * with their ids in the order of the list. It is no transaction: if it fails, some tasks may run. Submit the same
+     * list again to add the others.
      */
     <O extends @Nullable Object> CompletableFuture<List<TaskId<O>>> submitAll(
             List<? extends TaskRequest<? extends O>> requests);
@@ -39,7 +40,7 @@ public interface TaskQueue {
     <O extends @Nullable Object> CompletableFuture<O> await(TaskId<O> id);
 
     /**
-     * How the task stands, after all that any member committed before the call. Empty if it was never submitted, or
+     * The status of the task, after all that any member committed before the call. Empty if it was never submitted, or
      * ended so long ago that it is forgotten. Fails with {@code CancellationException} if no member leads for 10 s.
      */
     <O extends @Nullable Object> CompletableFuture<Optional<TaskStatus<O>>> status(TaskId<O> id);

@@ -56,8 +56,8 @@ public final class TaskRequest<O extends @Nullable Object> {
     }
 
     /**
-     * The same with a key of yours against duplicates. While the engine knows a task of this type with that key, ended
-     * or not, a submission returns its id and changes nothing, whatever its input.
+     * The same task with a deduplication key of your choice. While the engine knows a task of this type with that key,
+     * ended or not, a submission returns its id and changes nothing, whatever its input.
      */
     public TaskRequest<O> withKey(String key) {
         return new TaskRequest<>(type, input, type.idOfKey(key), startMs, awaited);
@@ -99,7 +99,7 @@ public final class TaskRequest<O extends @Nullable Object> {
         return input;
     }
 
-    /** Unix time; 0 = at once. */
+    /** The earliest start, in Unix milliseconds; 0 = at once. */
     @Internal
     public long startMs() {
         return startMs;

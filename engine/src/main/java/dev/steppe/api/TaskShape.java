@@ -21,13 +21,13 @@ public record TaskShape(
         int priority,
         RetryPolicy retries,
         Duration timeLimit) {
-    /** The node attribute by which a worker says that it has a handler begins with this, and ends with its name. */
+    /** The prefix of the node attribute by which a worker announces a handler. The handler's name follows. */
     public static final String ATTRIBUTE_PREFIX = "handler.";
 
     /** The value of that attribute. */
     public static final String ATTRIBUTE_VALUE = "1";
 
-    /** The driver of all tasks. A node that names no driver is taken to have it. */
+    /** The driver of all tasks. A node that names no driver is assumed to have this driver. */
     public static final String DRIVER = "handler";
 
     static final Resources DEFAULT_RESOURCES = Resources.cores(1).memoryMib(64);

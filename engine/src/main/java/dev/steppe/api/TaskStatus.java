@@ -8,7 +8,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a task stood when it was read. Immutable.
+ * The status of a task at the time when it was read. Immutable.
  *
  * @param <O> the result
  */
@@ -32,7 +32,7 @@ public final class TaskStatus<O extends @Nullable Object> {
         /** It was canceled, or a task that it awaited did not succeed. */
         CANCELED;
 
-        /** Whether it is one of the last three. */
+        /** Whether the task has succeeded, has failed or was canceled. */
         public boolean hasEnded() {
             return this != WAITING && this != RUNNING;
         }

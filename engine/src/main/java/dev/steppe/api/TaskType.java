@@ -135,7 +135,7 @@ public final class TaskType<I extends @Nullable Object, O extends @Nullable Obje
     }
 
     /**
-     * The id of which {@code text} is the {@link TaskId#toString()}, on any instance and after any restart.
+     * Parses the text of {@link TaskId#toString()}, on any instance and after any restart.
      *
      * @throws IllegalArgumentException if that is no id of a task of this type
      */

@@ -91,7 +91,7 @@ public final class Work {
 
     /**
      * 1 for the first attempt, and one more after each failure. For a group of a job, only the failures count that its
-     * reschedule policy remembers: those of its interval, or the last six if it is unlimited.
+     * reschedule policy remembers: the failures within its interval, or the last six if the policy is unlimited.
      */
     public int attempt() {
         return attempt;
@@ -154,7 +154,7 @@ public final class Work {
         return awaited;
     }
 
-    /** Null unless it has come from {@link Engine#sync}. */
+    /** The start from which this work was made; null unless the work has come from {@link Engine#sync}. */
     WorkerResponse.@Nullable Start released() {
         return released;
     }
@@ -388,7 +388,7 @@ public final class Work {
             return new Part(name, env, meta, config);
         }
 
-        /** Unique in its group. */
+        /** The name of the task, unique in its group. */
         public String name() {
             return name;
         }

@@ -11,8 +11,8 @@ public interface WorkContext {
     Work work();
 
     /**
-     * Says that a service serves from now on. It is healthy once it has been ready for {@link Work#minHealthyTimeMs}. A
-     * service that never calls this becomes unhealthy at its deadline. Other work need not call it.
+     * Signals that a service is ready to serve. It is healthy once it has been ready for {@link Work#minHealthyTimeMs}.
+     * A service that never calls this becomes unhealthy at its deadline. Other work need not call it.
      */
     void ready();
 

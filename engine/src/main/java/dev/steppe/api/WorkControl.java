@@ -76,7 +76,7 @@ public interface WorkControl {
         return move(allocation, "");
     }
 
-    /** The same to this node. */
+    /** Like {@link #move(AllocationId)}, but places the successor on this node. */
     default CompletableFuture<EngineAnswer> move(AllocationId allocation, String toNodeId) {
         throw notSupported();
     }
@@ -160,7 +160,10 @@ public interface WorkControl {
         throw notSupported();
     }
 
-    /** The same for moves alone: one that would be an outage is skipped, and the freed room goes to the queue. */
+    /**
+     * Like {@link #rebalance(MovePlan)}, for moves without a plan: a move that would be an outage is skipped, and the
+     * freed room goes to the queue.
+     */
     default CompletableFuture<EngineAnswer> rebalance(List<Move> moves) {
         throw notSupported();
     }

@@ -11,7 +11,7 @@ import dev.steppe.model.placement.AllocationId;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a worker says about one piece of {@link Work}: how it runs, or how it has ended. Immutable. */
+/** A worker's report on one piece of {@link Work}: how it runs, or how it has ended. Immutable. */
 public final class WorkReport {
     private final AllocationId id;
     private final @Nullable Outcome outcome;
@@ -22,7 +22,7 @@ public final class WorkReport {
     private final String message;
     private final Opaque result;
     private final boolean isPermanent;
-    /** Null until it is first read. Threads that race create equal records. */
+    /** The report in the form of release 1.1; null until it is first read. Threads that race create equal records. */
     private @Nullable AllocationReport released;
 
     private WorkReport(Builder builder) {
@@ -47,12 +47,12 @@ public final class WorkReport {
         return new Builder(id);
     }
 
-    /** It runs. */
+    /** Reports that the work runs. */
     public static WorkReport running(AllocationId id) {
         return builder(id).build();
     }
 
-    /** It has ended with this outcome. */
+    /** Reports that the work has ended with this outcome. */
     public static WorkReport ended(AllocationId id, Outcome outcome, String message) {
         return builder(id)
                 .outcome(Required.value("outcome", outcome))
@@ -90,12 +90,15 @@ public final class WorkReport {
         return isStopping;
     }
 
-    /** What running work says about its progress; empty keeps what it said before. */
+    /** The progress of running work; empty keeps the progress that was reported before. */
     public String progress() {
         return progress;
     }
 
-    /** For people, such as a failure in short. Only the first {@link AllocationReport#MESSAGE_MAX_CHARS} are stored. */
+    /**
+     * A message for people, such as the summary of a failure. Only the first {@link AllocationReport#MESSAGE_MAX_CHARS}
+     * are stored.
+     */
     public String message() {
         return message;
     }
@@ -115,7 +118,7 @@ public final class WorkReport {
         return outcome != null;
     }
 
-    /** Whether it says only that the work runs, and with which health. */
+    /** Whether it reports only that the work runs, and with which health. */
     boolean isPlain() {
         return outcome == null && !isFailing && !isStopping && progress.isEmpty() && message.isEmpty();
     }

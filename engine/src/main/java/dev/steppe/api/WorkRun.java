@@ -22,7 +22,7 @@ final class WorkRun implements WorkContext, Runnable {
     private final Work work;
     private final Worker.Handler handler;
     private final AtomicBoolean isReady = new AtomicBoolean();
-    /** What the worker has yet to take. */
+    /** The newest progress that the worker has yet to fetch. */
     private final AtomicReference<@Nullable String> progress = new AtomicReference<>();
 
     private volatile Opaque result = Opaque.NONE;
@@ -31,7 +31,7 @@ final class WorkRun implements WorkContext, Runnable {
     private final Object lock = new Object();
     /** Whether it has begun, or never will. Guarded by the lock. */
     private boolean isTaken;
-    /** Guarded by the lock. */
+    /** The thread that runs the handler, while it does. Guarded by the lock. */
     private @Nullable Thread thread;
 
     WorkRun(Worker worker, Work work, Worker.Handler handler) {
@@ -91,7 +91,7 @@ final class WorkRun implements WorkContext, Runnable {
         }
     }
 
-    /** Lets another worker have it, unless it has begun. */
+    /** Reports the work as lost, so that another worker can run it, unless the run has begun. */
     void giveBack() {
         if (take(null)) {
             worker.onEnd(WorkReport.ended(work.id(), Outcome.LOST, SHUT_DOWN));

@@ -42,12 +42,15 @@ public final class Worker implements AutoCloseable {
     private final RunLauncher launcher;
     private final LongSupplier clockMs;
     private final WorkerSession session;
-    /** Bounded by the runs and the calls, which have at most three events each. */
+    /**
+     * The events for the worker's thread. The queue is bounded by the runs and the calls, which have at most three
+     * events each.
+     */
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
 
     private final Map<AllocationId, WorkRun> runs = new LinkedHashMap<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    /** Null if the worker is {@linkplain #step stepped}. */
+    /** The worker's thread; null if the worker is {@linkplain #step stepped}. */
     private final @Nullable Thread loop;
 
     private long dueMs = Long.MIN_VALUE;
@@ -171,7 +174,10 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    /** For a {@linkplain Builder#stepped stepped} worker: does what is due, and returns whether there was anything. */
+    /**
+     * Runs one cycle of a {@linkplain Builder#stepped stepped} worker if an event or a deadline is due, and returns
+     * whether it did.
+     */
     @Internal
     public boolean step() {
         Runnable first = events.poll();
@@ -228,7 +234,7 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    /** No run will begin any more, so the worker leaves, and lets those end that have begun. */
+    /** No run will begin any more, so the worker leaves, and lets the runs finish that have begun. */
     private void giveBackRuns() {
         session.leave(nowMs() + WorkerResponse.UNLIMITED);
         runs.values().forEach(WorkRun::giveBack);
@@ -316,7 +322,10 @@ public final class Worker implements AutoCloseable {
     /** Builds a worker. Used by one thread. */
     public static final class Builder {
         private final Node node;
-        /** Gets the worker's thread. An engine of this process builds its responses there, and wakes no other. */
+        /**
+         * Creates the transport from an executor for the worker's thread. An engine of this process builds its
+         * responses on that thread, and wakes no other thread.
+         */
         private final Function<Executor, Transport> transportOn;
 
         private @Nullable Executor executor;
@@ -367,7 +376,7 @@ public final class Worker implements AutoCloseable {
             });
         }
 
-        /** The same for a worker that also runs the allocations of jobs, with {@code handler}. */
+        /** Like {@link #start()}, for a worker that also runs the allocations of jobs, with {@code handler}. */
         public Worker start(Handler handler) {
             return start(handlers.announcedBy(node, /* runsJobs= */ true), Required.value("handler", handler));
         }

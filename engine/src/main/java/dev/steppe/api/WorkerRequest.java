@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * sent again, and may arrive late.
  *
  * @param session identifies this life of the worker: 1 to 128 characters that no other session has had, such as a UUID
- * @param index that of the last response which the worker has used; 0 before the first
+ * @param index the index of the last response that the worker has used; 0 before the first
  * @param node the node to register, until a response has accepted the session; then null
  * @param reports {@code RUNNING} for each allocation that it runs, and each end that no response has accepted yet. Work
  *     that it has given up has the outcome {@code LOST}

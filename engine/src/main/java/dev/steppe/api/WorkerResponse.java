@@ -12,10 +12,10 @@ import java.util.List;
  * What a worker is to do, from a state with all that was committed before its call. A worker uses only the response to
  * its newest call.
  *
- * @param index of that state; 0 if the call has read none
+ * @param index the index of that state; 0 if the call has read no state
  * @param leaseMs how long its allocations stay the worker's own, from the moment at which it sent the call;
  *     {@link #UNLIMITED} if nodes never time out, and 0 if the call has renewed nothing. A {@code BUSY} response has a
- *     lease if only the news could not be stored; its other components then hold too
+ *     lease if only the reported changes could not be stored; its other components then hold too
  * @param start the allocations that the session has claimed, and that the request did not name
  * @param stop the allocations to stop. The worker reports each end, also of an allocation that it never started
  * @param message for people: why the call was not accepted, or an id that the engine does not know; otherwise empty

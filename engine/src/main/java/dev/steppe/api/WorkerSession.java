@@ -24,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class WorkerSession {
     /**
-     * After a response that has replaced each end with a start, the node is as full as before, and its next news is
-     * most likely another end. A call that only waits is therefore put off for so long, and mostly never sent.
+     * After a response that has replaced each end with a start, the node is as full as before, and its next change is
+     * most likely another end. A call that only waits is therefore delayed by this time, and mostly never sent.
      */
     public static final long QUIET_MS = 10;
 
     private static final long WAIT_MAX_MS = 10_000;
-    /** A call waits for this part of the lease. After twice as long it is given up, which leaves time for two more. */
+    /**
+     * A call waits for a sixth of the lease. After twice as long it is given up, which leaves time for two more calls.
+     */
     private static final int WAITS_IN_LEASE = 6;
 
     private static final long RETRY_MIN_MS = 20;
@@ -40,7 +42,7 @@ public final class WorkerSession {
     private static final long PROGRESS_PERIOD_MS = 1_000;
     /** How long a worker without tasks tries to report that it leaves. */
     private static final long FAREWELL_MS = 10_000;
-    /** The results and messages of one request. The other ends follow in the next one. */
+    /** The limit on the results and messages in one request. The other ends follow in the next one. */
     private static final int ENDS_MAX_BYTES = 1 << 20;
 
     private static final String LEFT = "its worker was closed";
@@ -58,7 +60,9 @@ public final class WorkerSession {
 
     private long leaseMs;
 
-    /** No running work lapses, is judged or restarts before this time, so earlier events need not read it. */
+    /**
+     * No running work lapses, is judged or restarts before this time, so earlier events need not scan the running work.
+     */
     private long superviseMs = NEVER;
 
     private @Nullable Call call;
@@ -66,14 +70,17 @@ public final class WorkerSession {
     /** When the call is given up; without a call, when the next one is sent. */
     private long dueMs = Long.MIN_VALUE;
 
-    /** Until then only news makes it call; see {@link #QUIET_MS}. */
+    /** Until this time, the worker calls only if it has a change to report; see {@link #QUIET_MS}. */
     private long quietUntilMs = Long.MIN_VALUE;
 
     private long waitMs = 1_000;
     private long retryMs;
-    /** Added to the time of a call after others had no response, or a slow engine would never be heard. */
+    /**
+     * Added to the timeout of a call after earlier calls had no response. Otherwise every call to a slow engine would
+     * time out.
+     */
     private long slackMs;
-    /** What has changed since the last request. */
+    /** Whether there is a change to report since the last request. */
     private boolean hasNews;
 
     private boolean hasProgress;
@@ -82,7 +89,7 @@ public final class WorkerSession {
     private long leaveMs = NEVER;
 
     private long idleSinceMs = NEVER;
-    /** Whether no engine needs to hear that it leaves. */
+    /** Whether the worker's leaving is stored, or need not be reported. */
     private boolean isClosed;
 
     private boolean isOver;
@@ -156,7 +163,7 @@ public final class WorkerSession {
         return nextMs;
     }
 
-    /** The work has started, or has got another deadline. */
+    /** Schedules the next supervision for work that has started, or has got another deadline. */
     private void superviseInTime(StartedWork task) {
         superviseMs = Math.min(superviseMs, Math.min(contactMs + task.silenceMaxMs(leaseMs), task.dueMs()));
     }
@@ -180,7 +187,7 @@ public final class WorkerSession {
         return endMs;
     }
 
-    /** News does not wait for a call that waits. */
+    /** When the next call is due. A change to report replaces a blocking call at once. */
     private long nextCallMs() {
         if (call == null) {
             return hasNews ? dueMs : Math.max(dueMs, quietUntilMs);
@@ -203,7 +210,10 @@ public final class WorkerSession {
         effects.send(sent.number(), sent.request());
     }
 
-    /** It waits only if nothing depends on its response: no end, no leaving, and no lease after a failed call. */
+    /**
+     * Builds the next request. It is a blocking call only if nothing depends on its response: no end, no leaving, and
+     * no lease after a failed call.
+     */
     private SessionRequest request() {
         List<WorkReport> reports = new ArrayList<>(ended.size() + running.size());
         long bytes = 0;
@@ -312,7 +322,10 @@ public final class WorkerSession {
         log(retryMs == RETRY_MAX_MS && beforeMs < retryMs ? Level.WARNING : Level.DEBUG, trouble);
     }
 
-    /** After a restore the engine may want the work again. It is then lost, and no success. */
+    /**
+     * Stops work at the engine's request. The work is reported as lost and never as a success, since the engine may
+     * want it again after a restore.
+     */
     private void stopOnOrder(AllocationId workId) {
         StartedWork task = running.get(workId);
         if (task != null) {
@@ -341,7 +354,7 @@ public final class WorkerSession {
         hasNews = true;
     }
 
-    /** A service that runs has said that it is ready. */
+    /** A running service has signalled that it is ready. */
     public void onReady(AllocationId workId, long nowMs) {
         StartedWork task = runningWork(workId);
         task.onReady(nowMs);

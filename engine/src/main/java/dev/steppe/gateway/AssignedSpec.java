@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a {@link GatewayMessage.Spec} adds to the assignment of an allocation.
  *
- * @param specHash of the job; equal hashes mean equal jobs
+ * @param specHash the hash of the job; equal hashes mean equal jobs
  * @param job null if it was sent before, in this response or a recent one
  */
 @Internal

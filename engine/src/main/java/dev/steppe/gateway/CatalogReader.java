@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /** Reads services for the templates of clients. The program in which the server runs derives the catalog. */
 @FunctionalInterface
 public interface CatalogReader {
-    /** For programs without a catalog: refuses every request. */
+    /** The reader for programs without a catalog: refuses every request. */
     CatalogReader NONE = (request, index, onResponse) ->
             onResponse.accept(new Refused(request.requestId(), "this server has no catalog of services"));
 

@@ -33,7 +33,7 @@ final class DiskCodecs {
 
     private DiskCodecs() {}
 
-    /** Writes a message from its kind on; false if it is about something else. */
+    /** Writes the kind and the fields of a message about disks; returns false for any other message. */
     static boolean put(GatewayMessage message, WireWriter out) {
         long requestId = message.requestId();
         switch (message) {

@@ -106,7 +106,7 @@ public final class GatewayCodec {
     private static final int REFUSED_WITH_CODE = 28;
     static final int PREDECESSORS = 30;
     static final int DISKS = 31;
-    /** Requests that found no number below {@link #ACCEPTED}, from here on. */
+    /** The first kind in the second range of requests. The first range ends below {@link #ACCEPTED}. */
     private static final int READ = 32;
 
     private static final int COLLECT = 33;
@@ -130,7 +130,7 @@ public final class GatewayCodec {
     private static final int VIA_FOLLOWER = 198;
     private static final int RELAYED = 199;
 
-    /** Responses that found no number below {@link #READ}, from here on. */
+    /** The first kind in the second range of responses. The first range ends below {@link #READ}. */
     private static final int RELAYED_RESPONSE = 200;
 
     private static final int PROXY = 201;
@@ -155,7 +155,9 @@ public final class GatewayCodec {
         return encode(message, ApplyRule.NEWEST_LEVEL, buffer, offset);
     }
 
-    /** The same in a form that a peer can read which has announced {@code peerLevel}. */
+    /**
+     * Writes {@code message} in the form for a peer that has announced {@code peerLevel}; returns the number of bytes.
+     */
     public int encode(GatewayMessage message, int peerLevel, MutableDirectBuffer buffer, int offset) {
         writer.forLevel(peerLevel).begin(buffer, offset).u8(VERSION);
         if (message instanceof Ask request) {

@@ -85,7 +85,7 @@ public sealed interface GatewayMessage {
             Required.value("Submit.source", source);
         }
 
-        /** Without a source. */
+        /** A submission without a source. */
         public Submit(long requestId, Job job, long checkIndex, long submitTimeMs) {
             this(requestId, job, checkIndex, submitTimeMs, Opaque.NONE);
         }
@@ -124,7 +124,7 @@ public sealed interface GatewayMessage {
             Required.value("SubmitRollout.source", source);
         }
 
-        /** Without a source. */
+        /** A submission without a source. */
         public SubmitRollout(
                 long requestId, Job job, SortedMap<String, Long> checkIndexes, boolean isForced, long submitTimeMs) {
             this(requestId, job, checkIndexes, isForced, submitTimeMs, Opaque.NONE);
@@ -190,7 +190,10 @@ public sealed interface GatewayMessage {
             Required.value("WithToken.request", request);
         }
 
-        /** The request of a sender with {@code rights}; as it is if ACLs are off, or it stays in this region. */
+        /**
+         * The request of a sender with {@code rights}; returns {@code request} unchanged if ACLs are off, or if it
+         * stays in this region.
+         */
         public static Ask of(Rights rights, Ask request) {
             AclToken token = rights.token();
             boolean isOfOneRegion =
@@ -240,9 +243,9 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * Requests what should run on one node, as soon as that is not what the client was told last. Answered
-     * {@link Assigned}, or {@link AssignmentChanges} if the leader knows what the client was told; after 30 s also
-     * without a change. A newer request for the same node ends an older one.
+     * Requests what should run on one node, as soon as that differs from the client's last response. Answered
+     * {@link Assigned}, or {@link AssignmentChanges} if the leader remembers that response; after 30 s also without a
+     * change. A newer request for the same node ends an older one.
      *
      * @param sinceIndex index of the client's last response; 0 = answer at once, with everything
      */
@@ -372,7 +375,7 @@ public sealed interface GatewayMessage {
             paths = Required.list("ReadVariables.paths", paths);
         }
 
-        /** For the variables of the job, the group and its tasks. */
+        /** A request for the variables of the job, the group and its tasks. */
         public ReadVariables(long requestId, AllocationId allocation) {
             this(requestId, allocation, List.of());
         }
@@ -391,9 +394,9 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * Requests which allocations may read other variables than their client was told last, as soon as there are any.
-     * Answered {@link ChangedVariables}; after 30 s also without a change. A newer request for the same node ends an
-     * older one.
+     * Requests the allocations whose readable variables have changed since their client's last response, as soon as
+     * there are any. Answered {@link ChangedVariables}; after 30 s also without a change. A newer request for the same
+     * node ends an older one.
      *
      * @param known the allocations on the node that the client wants to know about
      */
@@ -407,7 +410,7 @@ public sealed interface GatewayMessage {
 
     /**
      * Requests where the servers of the region accept requests. Every server answers {@link Servers}, also one that
-     * does not lead. Of builds that announce no message version, none knows this request.
+     * does not lead. A build that announces no message version does not know this request.
      */
     record FindServers(long requestId) implements Ask {}
 
@@ -598,7 +601,7 @@ public sealed interface GatewayMessage {
      * The heartbeats count.
      *
      * @param ttlMs the next heartbeat must follow within this time; 0 = none is needed
-     * @param unregisteredIds those of the nodes that are not registered, and whose heartbeats do not count
+     * @param unregisteredIds the requested nodes that are not registered, and whose heartbeats do not count
      */
     record Renewed(long requestId, long ttlMs, List<String> unregisteredIds) implements Answer {
         /** Takes an ordered copy. */
@@ -646,7 +649,7 @@ public sealed interface GatewayMessage {
      * @param modifyIndex of its current value; 0 if it does not exist
      */
     record ConditionFailed(long requestId, long index, String key, long modifyIndex) implements Answer {
-        /** For people. */
+        /** A message for people. */
         public String sentence() {
             return modifyIndex == 0
                     ? "key " + key + " does not exist; nothing was changed"
@@ -658,7 +661,7 @@ public sealed interface GatewayMessage {
     /**
      * A rollout, after a command.
      *
-     * @param problem what was not done; empty if all was
+     * @param problem what the command could not do; empty if it did everything
      */
     record Rollout(long requestId, String problem, RolloutReport report) implements Answer {}
 
@@ -673,8 +676,8 @@ public sealed interface GatewayMessage {
 
     /**
      * The live allocations on the requested nodes; a client stops what it runs and does not find here. An allocation
-     * that takes over a port, core, device or volume is missing until the client has reported the end of the one
-     * before.
+     * that takes over a port, core, device or volume is missing until the client has reported the end of their previous
+     * holder.
      *
      * @param index index of the last log entry that the response contains
      */
@@ -690,9 +693,9 @@ public sealed interface GatewayMessage {
      * ended, if it still runs them.
      *
      * @param index index of the last log entry that the response contains
-     * @param sinceIndex index of that earlier response; a client that has seen another one last requests everything
-     *     again
-     * @param assignments new ones, and those in another version
+     * @param sinceIndex index of that earlier response; a client whose last response had another index requests
+     *     everything again
+     * @param assignments new assignments, and assignments whose version has changed
      */
     record AssignmentChanges(
             long requestId, long index, long sinceIndex, List<Assignment> assignments, List<AllocationId> endedIds)
@@ -717,7 +720,7 @@ public sealed interface GatewayMessage {
             Required.value("Spec.job", job);
         }
 
-        /** Of an allocation that is no canary. */
+        /** The specification of an allocation that is no canary. */
         public Spec(long requestId, long jobVersion, long deploymentId, Job job) {
             this(requestId, jobVersion, deploymentId, job, false);
         }
@@ -746,7 +749,7 @@ public sealed interface GatewayMessage {
         }
     }
 
-    /** The variables that exist, of those that were requested. */
+    /** The requested variables that exist. */
     record Variables(long requestId, List<Variable> variables) implements Answer {
         /** Takes an ordered copy. */
         public Variables {
@@ -767,7 +770,7 @@ public sealed interface GatewayMessage {
     /**
      * Stands for the variables that an allocation may read, as they are at some moment.
      *
-     * @param mark another one after each change; 0 = the client knows none
+     * @param mark changes whenever the variables change; 0 = the client knows none
      * @param paths as in {@link ReadVariables}; empty in a response
      */
     record VariablesMark(AllocationId allocation, long mark, List<String> paths) {
@@ -777,7 +780,7 @@ public sealed interface GatewayMessage {
             paths = Required.list("VariablesMark.paths", paths);
         }
 
-        /** Of the variables of the job, the group and its tasks. */
+        /** A mark for the variables of the job, the group and its tasks. */
         public VariablesMark(AllocationId allocation, long mark) {
             this(allocation, mark, List.of());
         }
@@ -796,7 +799,7 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * A variable that is not encrypted any more.
+     * A decrypted variable.
      *
      * @param items a JSON object of texts
      */
@@ -845,8 +848,8 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * What the servers know of the allocations of a node; answered {@link AllocationStates}. A client compares this
-     * with what it runs and has reported: servers that were restored from a backup have lost some of both.
+     * Requests what the servers know of the allocations of a node; answered {@link AllocationStates}. A client compares
+     * this with what it runs and has reported: servers that were restored from a backup have lost some of both.
      */
     record ReadAllocationStates(long requestId, String nodeId) implements Ask {
         /** Refuses null. */

@@ -18,7 +18,7 @@ public final class JobCache {
 
     private final int capacityCount;
 
-    /** By hash, the oldest first. */
+    /** The jobs by their hash, the oldest first. */
     private final Map<Long, Job> jobs = new LinkedHashMap<>();
 
     public JobCache(int capacityCount) {

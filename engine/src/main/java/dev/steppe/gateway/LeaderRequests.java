@@ -35,19 +35,24 @@ public final class LeaderRequests {
     private final Route route;
     private final Patience timeouts;
     private final LongSupplier clockMs;
-    /** By server, the newest last: for a moment there may be two, of which either can end first. */
+    /**
+     * The links by server, the newest last. For a moment a server may have two links, either of which can end first.
+     */
     private final Map<Integer, List<Link>> links = new TreeMap<>();
 
     private final TreeMap<Long, Pending> sent = new TreeMap<>();
     private final ArrayDeque<Pending> fresh = new ArrayDeque<>();
-    /** Not taken by a server, ordered by the time of the next attempt. */
+    /** The requests that no server has accepted, ordered by the time of the next attempt. */
     private final ArrayDeque<Pending> delayed = new ArrayDeque<>();
 
     private final GatewayCodec codec = new GatewayCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
     private int learnedLeaderId = -1;
     private int nextServer;
-    /** Only a response of the leader itself resets it: a follower that is cut off may keep naming a former leader. */
+    /**
+     * The time from which a follower may relay. Only a response of the leader itself resets it: a follower that is cut
+     * off may keep naming a former leader.
+     */
     private long relayFromMs = NEVER;
     /** The follower that relays; -1 = none. It stays the same while it works, so that requests keep their order. */
     private int relayId = -1;
@@ -115,7 +120,7 @@ public final class LeaderRequests {
         }
     }
 
-    /** No requests; {@code clockMs} is monotonic. */
+    /** Begins without requests; {@code clockMs} must be monotonic. */
     public LeaderRequests(Route route, Patience timeouts, LongSupplier clockMs) {
         this.route = route;
         this.timeouts = timeouts;
@@ -127,7 +132,10 @@ public final class LeaderRequests {
         fresh.addLast(new Pending(request, onResponse, clockMs.getAsLong()));
     }
 
-    /** The same for a request that every server answers, which goes to {@code memberId} instead of the leader. */
+    /**
+     * Like {@link #ask}, but sends the request to {@code memberId} instead of the leader. It must be a request that
+     * every server answers.
+     */
     public void askMember(int memberId, Ask request, Consumer<Answer> onResponse) {
         ask(request, onResponse);
         fresh.getLast().targetId = memberId;
@@ -163,7 +171,10 @@ public final class LeaderRequests {
         return relayId > 0;
     }
 
-    /** Sends what waits and gives up what has waited too long; returns the number of requests that moved on. */
+    /**
+     * Sends the waiting requests, and gives up the requests that have timed out; returns the number of requests that
+     * made progress.
+     */
     public int doWork() {
         if (unansweredCount() == 0) {
             return 0;
@@ -336,7 +347,10 @@ public final class LeaderRequests {
         }
     }
 
-    /** A proxy that is cut off still responds about tokens. */
+    /**
+     * Whether the response shows that its sender leads. {@code TokenRights} does not: a proxy that is cut off still
+     * sends it.
+     */
     private static boolean showsLeader(Answer response) {
         return !(response instanceof GatewayMessage.Busy || response instanceof GatewayMessage.TokenRights);
     }

@@ -5,7 +5,7 @@ import dev.steppe.transport.Link;
 
 /** What happened on the link to a server, for the thread that owns the {@link LeaderRequests}. */
 public sealed interface LinkEvent {
-    /** Calls the method that handles this event. On the owner. */
+    /** Calls the method that handles this event. Runs on the thread that owns {@code requests}. */
     void deliver(LeaderRequests requests);
 
     /** A link to the server is open. */
@@ -18,7 +18,9 @@ public sealed interface LinkEvent {
 
     /** The server has answered. */
     record Answered(Answer answer) implements LinkEvent {
-        /** The id of no request: a server sends a client the servers of the region when those change. */
+        /**
+         * The id of a response without a request: a server sends a client the servers of the region when those change.
+         */
         public static final long ANNOUNCEMENT_ID = -1;
 
         @Override

@@ -48,8 +48,8 @@ final class OlderPeers {
     }
 
     /**
-     * A watch without specifications, if the peer sends none; the request without the task of a variable, if the peer
-     * decides for whole groups; a report with what the peer can store.
+     * The request in a form that the peer can read: a watch without specifications, if the peer sends none; the request
+     * without the task of a variable, if the peer decides for whole groups; a report with what the peer can store.
      */
     static Ask readable(Ask request, int peerLevel) {
         if (peerLevel >= ApplyRule.NEWEST_LEVEL) {

@@ -25,7 +25,7 @@ final class RightsCodecs {
 
     private RightsCodecs() {}
 
-    /** Writes a message from its kind on; false if it is about something else. */
+    /** Writes the kind and the fields of a message about tokens or identities; returns false for any other message. */
     static boolean put(GatewayMessage message, WireWriter out) {
         switch (message) {
             case ReadRights read -> out.u8(READ_RIGHTS).i64(read.requestId()).text(read.secretHash());

@@ -8,7 +8,7 @@ import dev.steppe.gateway.GatewayMessage.ServerPlace;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The binary form of what responses tell about servers. */
+/** The binary form of the servers, members and addresses in responses. */
 final class ServerCodecs {
     /** Two longs, an int, an empty string and two flags. */
     private static final int MEMBER_MIN_BYTES = 23;

@@ -23,7 +23,7 @@ final class ServiceCodecs {
 
     private ServiceCodecs() {}
 
-    /** Writes a message from its kind on; false if it is about something else. */
+    /** Writes the kind and the fields of a message about services; returns false for any other message. */
     static boolean put(GatewayMessage message, WireWriter out) {
         if (message instanceof WatchServices watch) {
             LISTINGS.put(

@@ -41,7 +41,7 @@ final class VariableCodecs {
 
     private VariableCodecs() {}
 
-    /** Writes a message from its kind on; false if it is about something else. */
+    /** Writes the kind and the fields of a message about variables; returns false for any other message. */
     static boolean put(GatewayMessage message, WireWriter out) {
         long requestId = message.requestId();
         switch (message) {

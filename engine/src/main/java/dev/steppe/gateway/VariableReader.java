@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
 /** Reads variables for tasks. They are encrypted, and the program in which the server runs has the keys. */
 @FunctionalInterface
 public interface VariableReader {
-    /** For programs without variables: refuses every request. */
+    /** The reader for programs without variables: refuses every request. */
     VariableReader NONE = (request, onResponse) ->
             onResponse.accept(new Refused(request.requestId(), "this server has no variables"));
 
     /**
-     * Whose variables are wanted.
+     * A request for the variables of an allocation.
      *
-     * @param job that of the allocation, or its parent
+     * @param job the job of the allocation, or the parent of that job
      * @param group of the allocation
      * @param table finds the value of a key in the newest state; any thread may call it
      * @param paths of further variables in the job's namespace that the client wants
      * @param task that wants the variables at {@code paths}, and no others; empty if the client reads for the whole
-     *     group, as those of earlier releases do
+     *     group, as the clients of earlier releases do
      * @param rights of the region's templates
      */
     record Asked(
@@ -37,7 +37,7 @@ public interface VariableReader {
             List<String> paths,
             String task,
             TemplateRights rights) {
-        /** For the whole group, in a region without ACLs. */
+        /** A request for the whole group, in a region without ACLs. */
         public Asked(
                 long requestId,
                 JobKey job,
@@ -47,7 +47,7 @@ public interface VariableReader {
             this(requestId, job, group, table, paths, "", TemplateRights.OPEN);
         }
 
-        /** For the variables of the job, the group and its tasks. */
+        /** A request for the variables of the job, the group and its tasks. */
         public Asked(long requestId, JobKey job, TaskGroup group, Function<String, @Nullable KeyValue> table) {
             this(requestId, job, group, table, List.of());
         }
@@ -69,7 +69,7 @@ public interface VariableReader {
         return List.of();
     }
 
-    /** The same with further paths, as in {@link Asked}. By default they add no key. */
+    /** The keys for a request with further paths, as in {@link Asked}. By default they add no key. */
     default List<String> keys(JobKey job, TaskGroup group, List<String> paths) {
         return keys(job, group);
     }

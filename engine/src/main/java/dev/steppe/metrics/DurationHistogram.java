@@ -27,7 +27,7 @@ public final class DurationHistogram {
         slots.setOpaque(SUM_SLOT, slots.getPlain(SUM_SLOT) + durationNs);
     }
 
-    /** The same for a histogram that several threads write. */
+    /** Records a duration in a histogram that several threads write. */
     public void recordConcurrently(long durationNs) {
         slots.getAndIncrement(bucketOf(durationNs));
         slots.getAndAdd(SUM_SLOT, durationNs);

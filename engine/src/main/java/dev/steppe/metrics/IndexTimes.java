@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /** When the newest entries of a log reached one stage. One writer, any readers. */
 final class IndexTimes {
-    /** Twice as many as a leader has in flight; a power of two. */
+    /** The number of entries whose times are kept: twice as many as a leader has in flight, and a power of two. */
     private static final int ENTRY_COUNT = 1 << 13;
 
     /** The time of each entry, and then the highest index. */

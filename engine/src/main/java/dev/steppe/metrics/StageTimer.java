@@ -29,7 +29,10 @@ public final class StageTimer {
         endAt(stage, clock.nanoTime());
     }
 
-    /** The same for a stage that ended earlier. An unknown (0) or outdated time leaves it all to the next stage. */
+    /**
+     * Like {@link #end}, for a stage that ended at {@code endNs}. If that time is unknown (0) or outdated, the whole
+     * duration counts for the next stage.
+     */
     public void endAt(Stage stage, long endNs) {
         if (endNs != 0 && endNs - sinceNs > 0) {
             spentNs[stage.ordinal()] += endNs - sinceNs;

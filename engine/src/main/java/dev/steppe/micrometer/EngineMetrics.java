@@ -73,7 +73,7 @@ public final class EngineMetrics implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Registers the meters with their present values. A registry takes one engine of each region.
+     * Registers the meters with their present values. A registry can hold the meters of only one engine of each region.
      *
      * @throws IllegalStateException if this binder is closed
      */
@@ -103,7 +103,7 @@ public final class EngineMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
-    /** An exception would end the schedule without a word. */
+    /** Logs an exception, which would otherwise silently end the periodic readings. */
     private void refreshOrWarn() {
         try {
             refresh();

@@ -49,7 +49,8 @@ final class ReplayedTimer {
             lowestSumNs += (double) gains[bucket] * lowestNs(bucket);
             widthSumNs += (double) gains[bucket] * widthNs(bucket);
         }
-        // The sum is not read together with the counts. What the limits cut off here is made up for in the next call.
+        // The sum is not read together with the counts. If the fraction is clamped here, the next call makes up for the
+        // difference.
         double fraction =
                 Math.max(0, Math.min(1, (histogram.sumNs() - replayedSumNs - lowestSumNs) / Math.max(1, widthSumNs)));
         for (int bucket = 0; bucket < gains.length; bucket++) {

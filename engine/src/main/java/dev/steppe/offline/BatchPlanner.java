@@ -95,7 +95,7 @@ public record BatchPlanner(
         return Objects.requireNonNullElse(goal == null ? null : goal.terms().effort(), defaults.effort());
     }
 
-    /** The highest priority first. */
+    /** The number of assignments of each priority, the highest priority first. */
     private static int[] countsByPriority(PlannedWork work) {
         int[] counts = new int[JobRules.PRIORITY_MAX + 1];
         work.assignments()

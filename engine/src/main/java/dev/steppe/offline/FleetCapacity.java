@@ -14,7 +14,10 @@ record FleetCapacity(long cpuMhz, long memoryMb, long diskMb) {
                 nodes.stream().mapToLong(node -> node.capacity().diskMb()).sum());
     }
 
-    /** No arrangement has more allocations of the group. Ten nodes of 64 cores take 640 of 50,000 with one core. */
+    /**
+     * An upper bound on the allocations of the group in any arrangement. For example, of 50,000 allocations with one
+     * core each, ten nodes of 64 cores hold at most 640.
+     */
     int countMax(TaskGroup group) {
         NodeAmounts need = NodeAmounts.of(group);
         long count = Math.min(quotient(cpuMhz, need.cpuMhz()), quotient(memoryMb, need.memoryMb()));

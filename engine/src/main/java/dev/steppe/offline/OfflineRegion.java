@@ -93,10 +93,13 @@ public final class OfflineRegion {
         return store.view();
     }
 
-    /** Adds work that runs or has succeeded already; {@code mayOverfill}: also more than a node has. */
+    /**
+     * Adds work that runs or has succeeded already. With {@code mayOverfill}, the work may exceed the capacity of its
+     * node.
+     */
     public void adopt(List<Assignment> running, boolean mayOverfill) {
         List<Work> all = RunningWork.of(running, view(), mayOverfill);
-        // The state gives away no more than is free, but lets a node shrink under its allocations.
+        // The state allocates no more than the free capacity, but lets a node shrink under its allocations.
         List<Node> overfull = mayOverfill ? overfullNodes(all) : List.of();
         Resources most = new Resources(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
         overfull.forEach(node -> replace(node.toBuilder().capacity(most).build()));
@@ -139,7 +142,7 @@ public final class OfflineRegion {
         return overfull.stream().mapToObj(node -> view.nodeAt(node).node()).toList();
     }
 
-    /** Stores jobs that are to be placed. One that runs already may have higher counts, and no other change. */
+    /** Stores jobs that are to be placed. A job that runs already may have higher counts, and no other change. */
     void submit(List<Job> jobs) {
         Set<JobKey> keys = new HashSet<>(); // look-up only
         for (Job job : jobs) {

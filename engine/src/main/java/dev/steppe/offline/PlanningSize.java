@@ -12,7 +12,7 @@ import java.util.List;
  * enough, also for its garbage collector.
  *
  * @param groupCount the groups of the jobs to place, and of the running work
- * @param allocationCount those that run, and the most that could be placed
+ * @param allocationCount the allocations that run, plus the most that could be placed
  * @param amountCount the distinct named amounts of the nodes, each of which is a dimension of the search
  */
 public record PlanningSize(int nodeCount, long groupCount, long allocationCount, long amountCount) {
@@ -47,17 +47,20 @@ public record PlanningSize(int nodeCount, long groupCount, long allocationCount,
         return new PlanningSize(nodes.size(), groupCount, allocationCount, amountCount);
     }
 
-    /** The least that an {@link OfflineRegion} takes. */
+    /** The least heap that an {@link OfflineRegion} needs, in bytes. */
     public static long leastOfRegion(int nodeCount, int allocationCount) {
         return NODE_LEAST_BYTES * nodeCount + ROW_LEAST_BYTES * allocationCount;
     }
 
-    /** The least that a search over so many allocations takes, of which it has to place {@code placedCount}. */
+    /**
+     * The least heap that a search over so many allocations needs, in bytes, if it has to place {@code placedCount} of
+     * them.
+     */
     public static long leastOfSearch(long allocationCount, long placedCount) {
         return ITEM_LEAST_BYTES * allocationCount + PLACED_LEAST_BYTES * placedCount;
     }
 
-    /** Enough for any call, beside its arguments and the embedder's own terms. */
+    /** Enough heap for any call, beside its arguments and the embedder's own terms. */
     public long ampleBytes() {
         return BASE_AMPLE_BYTES
                 + NODE_AMPLE_BYTES * nodeCount

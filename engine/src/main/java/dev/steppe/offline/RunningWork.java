@@ -59,7 +59,7 @@ public final class RunningWork {
 
     static List<Work> of(List<Assignment> assignments, StateView view, boolean mayOverfill) {
         RunningWork work = new RunningWork(view);
-        for (Assignment given : assignments) { // No part that is stated is given to other work.
+        for (Assignment given : assignments) { // Stated ports, cores and devices go to no other work.
             NodeRow node = given.held().hasParts() ? view.node(given.nodeId()) : null;
             if (node != null) {
                 work.occupancyOf(node).take(given.held());
@@ -91,9 +91,9 @@ public final class RunningWork {
     }
 
     /**
-     * The same for an engine, which commits them in groups. What the view has already is left out, so that a request
-     * may be repeated. A job that lacks allocations comes last, or they could take the room of work that is still to be
-     * adopted.
+     * The jobs that an engine has yet to adopt; it commits them in groups. Assignments that the view has already are
+     * left out, so that a request may be repeated. A job that lacks allocations comes last, or its new allocations
+     * could take the room of work that is still to be adopted.
      */
     public static List<Work> leftOf(List<Assignment> assignments, StateView view) {
         Map<JobKey, Set<Succeeded>> done = new HashMap<>(); // look-up only
@@ -147,7 +147,7 @@ public final class RunningWork {
         return ordered;
     }
 
-    /** {@code done} is a cache. */
+    /** Whether the view has this work as succeeded; {@code done} caches the succeeded work of each job. */
     private static boolean isDone(Assignment work, StateView view, Map<JobKey, Set<Succeeded>> done) {
         JobVersion job = view.job(work.job().key());
         return job != null

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** How scarce each dimension of {@link NodeAmounts} is that some jobs need: demand divided by supply. Immutable. */
+/** The scarcity of each dimension of {@link NodeAmounts} that some jobs need: demand divided by supply. Immutable. */
 final class Scarcity {
-    /** The scarcest first. */
+    /** The needed dimensions, the scarcest first. */
     private final List<String> dimensions;
     /** What one unit of each dimension adds to the size of an allocation. */
     private final double[] weights;

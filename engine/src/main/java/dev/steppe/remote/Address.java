@@ -6,7 +6,7 @@ import java.net.URISyntaxException;
 /**
  * Where workers are served.
  *
- * @param host a name or an IP address; that of IPv6 stands in brackets
+ * @param host a name or an IP address; an IPv6 address is in brackets
  */
 record Address(String host, int port) {
     private static final int PORT_MAX = 65_535;

@@ -36,16 +36,19 @@ final class CallConnection extends ChannelInboundHandlerAdapter {
 
     /** What the connection waits for, and for how long. */
     enum Phase {
-        /** The end of the headers; on a new connection also the handshake. */
+        /** Waits for the end of the headers; on a new connection also for the handshake. */
         HEAD(10),
         BODY(30),
-        /** The engine, which lets a call wait for at most a minute. */
+        /** Waits for the engine, which lets a call wait for at most a minute. */
         ENGINE(120),
-        /** The client, to take the response. */
+        /** Waits for the client to read the response. */
         WRITE(30),
-        /** The next request. */
+        /** Waits for the next request. */
         IDLE(120),
-        /** The client, to read a refusal and close. Its input is dropped: closing at once would destroy the refusal. */
+        /**
+         * Waits for the client to read a refusal and close. Its input is dropped: closing at once would destroy the
+         * refusal.
+         */
         CLOSE(10);
 
         private final int timeoutSeconds;
@@ -166,7 +169,10 @@ final class CallConnection extends ChannelInboundHandlerAdapter {
         return taken;
     }
 
-    /** A response without room is dropped. That loses nothing, since the next call is offered the same. */
+    /**
+     * Writes the response, or drops it if the budget has no room. That loses nothing, since the next call is offered
+     * the same work.
+     */
     private void respond(RequestHead call, Reply reply) {
         budget.release(call.bodyBytes());
         if (!channel.isActive()) {

@@ -146,7 +146,7 @@ final class JsonInput {
         return value instanceof String;
     }
 
-    /** What {@code reader} makes of it, or {@code otherwise} if it is absent. */
+    /** The value as {@code reader} converts it, or {@code otherwise} if the value is absent. */
     <T> T or(T otherwise, Function<JsonInput, T> reader) {
         return isPresent() ? reader.apply(this) : otherwise;
     }
@@ -189,7 +189,7 @@ final class JsonInput {
         return items;
     }
 
-    /** The same for a list of objects. */
+    /** The items of a list of objects; none if the list is absent. */
     <T> List<T> objects(Function<JsonInput, T> reader) {
         return list(item -> item.object(reader));
     }
@@ -213,7 +213,7 @@ final class JsonInput {
         return or(otherwise, JsonInput::text);
     }
 
-    /** False if it is absent. */
+    /** The value as a boolean; false if it is absent. */
     boolean flag() {
         return isPresent() && as(Boolean.class, "true or false");
     }
@@ -262,7 +262,7 @@ final class JsonInput {
         }
     }
 
-    /** The constant that {@link JsonOutput#word} spells so. */
+    /** The constant whose {@link JsonOutput#word} equals the value. */
     <E extends Enum<E>> E constant(E[] constants) {
         for (E constant : constants) {
             if (JsonOutput.word(constant).equals(value)) {

@@ -44,12 +44,12 @@ final class JsonOutput {
         return value == null || isUnset(value) ? this : put(name, value);
     }
 
-    /** The same for a list whose items {@code writer} converts. */
+    /** Puts a list whose items {@code writer} converts, unless the list is empty. */
     <T> JsonOutput putIfSet(String name, List<T> items, Function<T, Object> writer) {
         return putIfSet(name, items.stream().map(writer).toList());
     }
 
-    /** The same for the values of a map. */
+    /** Puts a map whose values {@code writer} converts, unless the map is empty. */
     <T> JsonOutput putIfSet(String name, SortedMap<String, T> entries, Function<T, Object> writer) {
         JsonOutput object = new JsonOutput();
         entries.forEach((key, value) -> object.put(key, writer.apply(value)));

@@ -7,7 +7,7 @@ import java.util.Set;
 /** Bounds the connections of a listener, and the bytes of their messages. Owned by its event loop. */
 final class ListenerBudget {
     static final int CONNECTIONS_MAX = 20_000;
-    /** Of the connections that have shown no valid token yet. */
+    /** The limit on connections that have shown no valid token yet. */
     static final int STRANGERS_MAX = 1_024;
     /** Messages up to this size have a budget of their own, so that large ones cannot keep leases from renewal. */
     static final int SMALL_MAX_BYTES = 64 << 10;

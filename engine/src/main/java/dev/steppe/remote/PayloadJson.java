@@ -42,7 +42,7 @@ final class PayloadJson {
                 && !Opaque.of(payload.text()).text().equals(payload.text());
     }
 
-    /** No bytes if it is absent. */
+    /** The bytes of the payload; empty if it is absent. */
     static Opaque read(JsonInput payload) {
         if (!payload.isPresent()) {
             return Opaque.NONE;

@@ -11,7 +11,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The JSON of a request. A field that it does not know is refused, so that no wish is dropped. Stateless. */
+/**
+ * The JSON of a request. A field that it does not know is refused, so that no part of a request is silently ignored.
+ * Stateless.
+ */
 final class RequestCodec {
     private RequestCodec() {}
 

@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Api
 public final class WorkerClient implements Worker.Transport {
-    /** A worker replaces a call that still waits as soon as it has news. That says nothing about the member. */
+    /**
+     * A call counts as hanging only this long after its wait has ended. A worker replaces a waiting call as soon as it
+     * has a change to report, which is no sign that the member has failed.
+     */
     private static final long OVERDUE_MARGIN_MS = 100;
     /** Frees the connection of a call that its worker has given up long ago. */
     private static final long ABANDON_MS = 30_000;
@@ -92,8 +95,8 @@ public final class WorkerClient implements Worker.Transport {
     }
 
     /**
-     * The same in a process that has credentials of the cluster. It follows their authorities and revocation lists, and
-     * shows their present certificate to an agent that demands one.
+     * A client over TLS in a process that has credentials of the cluster. It follows their authorities and revocation
+     * lists, and shows their present certificate to an agent that demands one.
      */
     public static WorkerClient connect(List<String> addresses, TlsCredentials credentials, String token)
             throws OperatingFault {
@@ -150,7 +153,7 @@ public final class WorkerClient implements Worker.Transport {
                 });
     }
 
-    /** A member whose disk is full keeps the lease alive, but only another one can store the news. */
+    /** A member whose disk is full keeps the lease alive, but only another member can store the reports. */
     private static boolean isStuck(SessionResponse response) {
         return response.status() == Status.BUSY || (response.status() == Status.ACCEPTED && !response.isStored());
     }

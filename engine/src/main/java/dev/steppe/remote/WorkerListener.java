@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP server of an embedded engine. One event loop serves all connections, and TLS handshakes have a thread of
- * their own. It stands on Netty, which the links between members need anyway: the JDK's server gives a thread to each
+ * their own. It is built on Netty, which the links between members need anyway: the JDK's server gives a thread to each
  * slow sender, and its deadlines and {@code TCP_NODELAY} are properties of the whole JVM. Thread-safe.
  */
 public final class WorkerListener implements WorkerServer {
@@ -49,8 +49,8 @@ public final class WorkerListener implements WorkerServer {
         boolean admits(String secret);
 
         /**
-         * For a secret that was not admitted. Fails with a {@link SecurityException} if that still holds with all that
-         * is committed. Otherwise completes with the reason to call again.
+         * Checks a secret again that was not admitted. Fails with a {@link SecurityException} if the secret is also
+         * denied in a view with all committed entries. Otherwise completes with the reason to call again.
          */
         CompletableFuture<String> confirmDenial(String secret);
 

@@ -49,12 +49,18 @@ public final class NodeWork {
         return before.isEmpty() ? Verdict.RUN : new Verdict(false, before);
     }
 
-    /** Whether it is wanted and has not started, and its node is ready: the work of any other may be replaced soon. */
+    /**
+     * Whether the allocation is wanted and has not started, and its node is ready. Work on a node that is not ready may
+     * be replaced soon.
+     */
     public static boolean awaitsStart(Allocation row, NodeRow node) {
         return node.status() == NodeStatus.READY && !row.isTerminal() && !row.isReported();
     }
 
-    /** The version that it runs. Null if the job was purged; a plan is then about to stop the allocation. */
+    /**
+     * The job version that the allocation runs. Null if the job was purged; a plan is then about to stop the
+     * allocation.
+     */
     public static @Nullable JobVersion versionOf(Allocation row, StateReads state) {
         return state.jobVersion(
                 row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());

@@ -56,8 +56,8 @@ public final class WorkerSessions {
     }
 
     /**
-     * Whether another worker has the node of one that has seen the state at {@code seenIndex}. A restore may bring back
-     * the session of an earlier worker, which has superseded nobody.
+     * Whether another worker has taken over the node from a worker that has seen the state at {@code seenIndex}. A
+     * restore may bring back the session of an earlier worker, which has superseded nobody.
      */
     public static boolean isTaken(StateView view, String nodeId, long seenIndex) {
         long openIndex = openIndex(view, nodeId);
