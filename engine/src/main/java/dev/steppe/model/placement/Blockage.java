@@ -57,7 +57,7 @@ public record Blockage(
     /**
      * A blockage of unknown age.
      *
-     * @param quota ignored, as no quota limits an allocation
+     * @param quota ignored, as a blockage has no such field
      * @deprecated use the constructor without a quota
      */
     @Deprecated
@@ -76,7 +76,7 @@ public record Blockage(
     /**
      * Always empty.
      *
-     * @deprecated no quota limits an allocation
+     * @deprecated a blockage has no such field; {@link GroupFailure#quotaShortage()} names the exhausted quota
      */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of embedders.
