@@ -270,7 +270,7 @@ public final class DeviceAssigner {
                 place--;
             }
             order[place] = i;
-            highestWeight[place] = spare; // until all are sorted
+            highestWeight[place] = spare; // holds the spare count until all requests are sorted
             slotCount += request.deviceCount();
         }
         makeSlots();

@@ -30,7 +30,7 @@ public enum Dimension {
         return shortage;
     }
 
-    /** What an amount of it counts, as in "404 MiB of memory". */
+    /** The unit of the dimension's amounts, as in "404 MiB of memory". */
     public String unit() {
         return unit;
     }

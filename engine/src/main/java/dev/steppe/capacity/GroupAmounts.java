@@ -14,12 +14,12 @@ import java.util.function.Function;
 public final class GroupAmounts {
     private GroupAmounts() {}
 
-    /** Of its node. */
+    /** The named amounts that the allocation gets of its node. */
     public static NamedAmounts ofNode(TaskGroup group, int level) {
         return ApplyRule.AMOUNTS_FOLLOW_PHASES.holdsAt(level) ? group.amounts() : sum(group, Task::amounts);
     }
 
-    /** Of the limits of the region. */
+    /** The amounts that the allocation gets of the region's limits. */
     public static NamedAmounts ofLimits(TaskGroup group, int level) {
         return ApplyRule.AMOUNTS_FOLLOW_PHASES.holdsAt(level) ? group.limits() : sum(group, Task::limits);
     }

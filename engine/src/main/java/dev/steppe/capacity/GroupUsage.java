@@ -12,11 +12,13 @@ import java.util.TreeMap;
 /**
  * What one allocation of a group takes from a quota, before it is placed.
  *
- * @param least on any node
+ * @param least the part of the usage that is the same on any node
  * @param dependsOnNode whether {@link #on} can differ from {@code least}
  */
 public record GroupUsage(GroupResources resources, Usage least, boolean dependsOnNode) {
-    /** {@code config}: with the overrides of the job's pool; {@code level}: of the region. */
+    /**
+     * The usage of the group; {@code config} has the overrides of the job's pool, and {@code level} is the region's.
+     */
     public static GroupUsage of(TaskGroup group, SchedulerConfig config, int level) {
         int memoryMaxMb = config.memoryOversubscription() ? MemoryMax.of(group) : 0;
         Usage least = Usage.of(group, memoryMaxMb).with(GroupAmounts.ofNode(group, level));
@@ -26,7 +28,10 @@ public record GroupUsage(GroupResources resources, Usage least, boolean dependsO
                 least.coreCount() != 0 || !least.devices().isEmpty());
     }
 
-    /** With the CPU of the node's cores, and with the model of each device if the node leaves no choice. */
+    /**
+     * The usage on this node: with the CPU of its cores, and with the model of each device if the node leaves no
+     * choice.
+     */
     public Usage on(Node node) {
         if (!dependsOnNode()) {
             return least;

@@ -31,7 +31,7 @@ public final class NodeFit {
                 freeCpuMhz, freeMemoryMb, freeDiskMb, requested.cpuMhz(), requested.memoryMb(), requested.diskMb());
     }
 
-    /** The same with separate amounts, which must be 0 or more. */
+    /** Checks amounts that are passed separately; the requested amounts must be 0 or more. */
     public static int check(
             int freeCpuMhz,
             int freeMemoryMb,

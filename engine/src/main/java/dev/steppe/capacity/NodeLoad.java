@@ -30,8 +30,8 @@ public final class NodeLoad {
     }
 
     /**
-     * Adds the allocation, or returns what the node lacks for it. Whether parts are held twice, an {@link Occupancy}
-     * tells.
+     * Adds the allocation, or returns what the node lacks for it. An {@link Occupancy} detects parts that are held
+     * twice.
      */
     public @Nullable String take(Resources resources, Held held) {
         String lack = lackOfAmounts(resources, held.amounts());

@@ -117,8 +117,8 @@ public final class Occupancy {
     }
 
     /**
-     * Marks it as in use, whether or not it was free: stored allocations count even if the node no longer offers their
-     * resources.
+     * Marks the held parts as in use, whether or not they were free: stored allocations count even if the node no
+     * longer offers their resources.
      */
     public void take(Held held) {
         for (Held.Port port : held.ports()) {

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waiting jobs, retries and queued moves claim of the nodes and quotas in one view, and what planners keep other
- * jobs from ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
+ * The claims of waiting jobs, retries and queued moves on the nodes and quotas in one view, from which planners keep
+ * other jobs ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
  *
  * <p>A claim holds amounts of a node (CPU, memory, disk, cores, devices, static ports) and of a quota; the rest is open
  * to all. An allocation passes its part of a quota on to its replacement, except that lost batch work yields to claims.
@@ -94,22 +94,24 @@ public final class Claims {
         return new Claims(viewIndex, 0, new NodeClaim[0], false, List.of());
     }
 
-    /** The same claims in a queue with this order. */
+    /** A copy for a queue with this order. */
     public Claims inOrder(QueueOrder newOrder) {
         return new Claims(this, newOrder, holds, retries, yieldingGang);
     }
 
-    /** The same claims beside the holds of moves: by ordinal, empty if there are none, and not written any more. */
+    /**
+     * A copy with the holds of moves. The array is by ordinal, empty if there are no holds, and not written any more.
+     */
     public Claims beside(@Nullable MoveHold[] newHolds) {
         return newHolds.length == 0 ? this : new Claims(this, order, newHolds, retries, yieldingGang);
     }
 
-    /** The same claims beside the room that jobs keep for their retries. */
+    /** A copy with the room that jobs keep for their retries. */
     public Claims beside(RetryHolds newRetries) {
         return newRetries.isEmpty() ? this : new Claims(this, order, holds, newRetries, yieldingGang);
     }
 
-    /** The same claims while this gang has to stop its members; null = none has. */
+    /** A copy in which this gang has to stop its members; null = no gang has to. */
     public Claims yielding(@Nullable JobKey gang) {
         return gang == null ? this : new Claims(this, order, holds, retries, gang);
     }
@@ -137,7 +139,7 @@ public final class Claims {
         return order.positionOf(byAge, job, nowMs - sinceMs);
     }
 
-    /** The view whose ordinals these claims use. */
+    /** The log index of the view whose ordinals these claims use. */
     public long viewIndex() {
         return viewIndex;
     }
@@ -152,7 +154,10 @@ public final class Claims {
         return onQuota(quota, job, position, Long.MAX_VALUE);
     }
 
-    /** The same if the job ends within {@code runMs}, and so may backfill; see {@link QuotaClaim#runMsOf}. */
+    /**
+     * What the jobs ahead claim of the quota against a job that ends within {@code runMs}, and so may backfill; see
+     * {@link QuotaClaim#runMsOf}.
+     */
     public Usage onQuota(String quota, JobKey job, QueuePosition position, long runMs) {
         Usage kept = retries.against(job, position, quota);
         if (quotaClaims.isEmpty()) {
@@ -162,12 +167,12 @@ public final class Claims {
         return kept.plus(QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims));
     }
 
-    /** The same for the limits of the region. */
+    /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the region's limits. */
     public NamedAmounts onLimits(JobKey job, QueuePosition position) {
         return onLimits(job, position, Long.MAX_VALUE);
     }
 
-    /** The same if the job ends within {@code runMs}. */
+    /** What the jobs ahead claim of the region's limits against a job that ends within {@code runMs}. */
     public NamedAmounts onLimits(JobKey job, QueuePosition position, long runMs) {
         return onQuota(QuotaClaim.LIMITS, job, position, runMs).amounts();
     }
@@ -208,7 +213,7 @@ public final class Claims {
         return quotaClaims;
     }
 
-    /** Null unless a reservation is being planned. */
+    /** The future state in which a reservation is being planned; null for all other plans. */
     @Nullable
     public FutureView future() {
         return future;

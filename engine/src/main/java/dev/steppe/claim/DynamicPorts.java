@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * free ports is never too low: placement has the last word. Stateless.
  */
 final class DynamicPorts {
-    /** So many are not about to run out, and reading the allocations of a node for them would slow down placing. */
+    /**
+     * A node with this many ports will not run out soon, and reading its allocations to count them would slow down
+     * placing.
+     */
     private static final int PLENTY = 4_096;
 
     private DynamicPorts() {}
@@ -30,14 +33,14 @@ final class DynamicPorts {
         return count;
     }
 
-    /** Each address has the whole range. */
+    /** The number of dynamic ports of the node; each address has the whole range. */
     static long capacityOf(Node node) {
         Equipment.Ports range = node.equipment().ports();
         long rangeCount = Math.max(0, range.dynamicMax() - range.dynamicMin() + 1L);
         return isPlenty(rangeCount) ? Integer.MAX_VALUE : rangeCount * addressCount(node, null);
     }
 
-    /** Whether a node with this capacity is taken to have it all free. */
+    /** Whether all ports of a node with this capacity are assumed to be free. */
     static boolean isPlenty(long capacity) {
         return capacity >= PLENTY;
     }
@@ -65,7 +68,7 @@ final class DynamicPorts {
         return count;
     }
 
-    /** Of the default network; {@code only}: null = any address. */
+    /** The number of addresses of the default network that equal {@code only}; null = any address. */
     private static int addressCount(Node node, @Nullable String only) {
         int count = 0;
         for (NodeNetwork network : node.equipment().networks()) {

@@ -23,7 +23,7 @@ public record KeptRoom(JobKey job, List<String> nodeIds, long keptMs) {
     /** Bounds the row. A job that needs more nodes gets the others by its reservation. */
     public static final int NODES_MAX = 1_024;
 
-    /** One row, whose key is the empty text. */
+    /** The table of the kept room: one row, whose key is the empty text. */
     public static final KeyValueTable<String, KeptRoom> TABLE = new KeyValueTable<>(
             QueueSettings.PREFIX + "kept-room",
             KeyCodec.SINGLE,
@@ -35,7 +35,7 @@ public record KeptRoom(JobKey job, List<String> nodeIds, long keptMs) {
         nodeIds = List.copyOf(nodeIds);
     }
 
-    /** Null if no room is kept, or the row cannot be read. */
+    /** The stored row; null if no room is kept, or the row cannot be read. */
     public static @Nullable KeptRoom of(StateReads state) {
         KeyValue row = TABLE.stored(state, "");
         try {

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * are counted, not named: the planner that places the allocation chooses them.
  *
  * @param dynamicPortCount see {@link DynamicPorts}
- * @param staticPorts those that are needed; in what is left, those that are claimed
+ * @param staticPorts the needed ports; in an amount that is left, the claimed ports
  */
 public record NodeAmounts(
         long cpuMhz,
@@ -82,7 +82,7 @@ public record NodeAmounts(
         return of(row.resources(), row.held(), DynamicPorts.among(row.held(), view.node(row.nodeId())));
     }
 
-    /** The same on any node, so that any port may be a dynamic one. */
+    /** The amounts of an allocation on an unknown node, where every held port counts as a dynamic port. */
     public static NodeAmounts of(Resources resources, Held held) {
         return of(resources, held, held.ports().size());
     }
@@ -166,7 +166,7 @@ public record NodeAmounts(
         return ofLimits(limits);
     }
 
-    /** What no live allocation of the node has. */
+    /** The amounts of the node that no live allocation uses. */
     public static NodeAmounts freeOn(int ordinal, StateView view) {
         List<Held> held = new ArrayList<>();
         for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
@@ -227,7 +227,7 @@ public record NodeAmounts(
                 && (isUnbounded() || named.covers(need.named));
     }
 
-    /** Whether it takes all that {@code other} takes. Unlike with {@link #covers}, both are needs. */
+    /** Whether this need includes all of the need {@code other}. With {@link #covers}, only the argument is a need. */
     public boolean includes(NodeAmounts other) {
         return staticPorts.containsAll(other.staticPorts) && covers(other.withoutPorts());
     }
@@ -303,7 +303,7 @@ public record NodeAmounts(
                 rounded);
     }
 
-    /** Without the static ports; the count of dynamic ports stays. */
+    /** A copy without the static ports; the count of dynamic ports stays. */
     public NodeAmounts withoutPorts() {
         return staticPorts.isEmpty()
                 ? this
@@ -375,12 +375,15 @@ public record NodeAmounts(
                         .toList();
     }
 
-    /** The largest part of its cores and devices that {@code free} lacks, in millionths. */
+    /** The largest fraction of the needed cores or devices that {@code free} lacks, in millionths. */
     public long lackOfPartsIn(NodeAmounts free) {
         return Math.max(lack(coreCount, free.coreCount), lack(deviceThousandths, free.deviceThousandths));
     }
 
-    /** The same for its other amounts on a node; -1 if the node is not ready or too small. */
+    /**
+     * The largest fraction of the needed CPU, memory, disk or named amounts that the node lacks, in millionths; -1 if
+     * the node is not ready or too small.
+     */
     public long lackOn(int ordinal, StateView view) {
         NodeColumns.Page page = view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT);
         int row = ordinal & (NodeColumns.PAGE_ROWS - 1);
@@ -405,7 +408,10 @@ public record NodeAmounts(
         return amount <= Math.max(0, free) ? 0 : 1_000_000 * (amount - Math.max(0, free)) / amount;
     }
 
-    /** What the node has free under a plan, which leaves {@code free}, in at least the dimensions of this need. */
+    /**
+     * The node's free amounts under a plan that leaves the resources {@code free}, in at least the dimensions of this
+     * need.
+     */
     public NodeAmounts freeOf(Resources free, int ordinal, ProposedState proposal) {
         long portCount = dynamicPortCount == 0
                 ? 0
@@ -417,7 +423,7 @@ public record NodeAmounts(
         return of(free, Held.NONE).plus(partsOf(proposal.view().nodeAt(ordinal).node(), proposal.heldOn(ordinal)));
     }
 
-    /** Whether it has cores or devices, of which enough may be free and yet none that suit. */
+    /** Whether the amounts include cores or devices. A node may have enough of these free, and yet none that suits. */
     public boolean hasInstances() {
         return coreCount > 0 || deviceThousandths > 0;
     }
@@ -434,7 +440,7 @@ public record NodeAmounts(
                 .plusSlots(slotsMax == 0 ? Integer.MAX_VALUE : slotsMax - view.liveCountOn(ordinal));
     }
 
-    /** No named amount can be called {@code count}. */
+    /** Adds slots as the named amount {@code count}, a name that no real amount can have. */
     private NodeAmounts plusSlots(long count) {
         return plus(new NodeAmounts(0, 0, 0, 0, 0, 0, List.of(), NamedAmounts.of("count", count)));
     }

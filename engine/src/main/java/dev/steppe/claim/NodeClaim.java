@@ -30,7 +30,7 @@ public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
      * @param endMs Long.MAX_VALUE for a service, and one less for batch work whose end is not known
      */
     public record Span(long afterMs, long startMs, long endMs) {
-        /** Beside all others, from an unknown time and for ever. */
+        /** A span that runs beside all others, from an unknown time and for ever. */
         public static final Span OPEN = new Span(0, Promise.UNKNOWN, Long.MAX_VALUE);
     }
 
@@ -42,7 +42,7 @@ public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
      */
     public record Reservation(Precedence precedence, NodeAmounts amounts, NodeAmounts awaited, long startMs, Span span)
             implements Promise {
-        /** With an {@linkplain Span#OPEN open} span. */
+        /** A reservation with an {@linkplain Span#OPEN open} span. */
         public Reservation(Precedence precedence, NodeAmounts amounts, NodeAmounts awaited, long startMs) {
             this(precedence, amounts, awaited, startMs, Span.OPEN);
         }
@@ -59,7 +59,7 @@ public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
         return left(free, reservations, binds, endMs, true);
     }
 
-    /** The same if nothing more comes free than {@code free}. */
+    /** Like {@link #spare}, but counts on no allocation to end: only {@code free} is available. */
     public static NodeAmounts spareWithoutEnds(
             NodeAmounts free, List<Reservation> reservations, Predicate<Precedence> binds, long endMs) {
         return left(free, reservations, binds, endMs, false);

@@ -33,18 +33,18 @@ public record Precedence(
         return order == 0 ? left.job.compareTo(right.job) : order;
     };
 
-    /** Without a turn. */
+    /** A precedence without a turn. */
     public Precedence(JobKey job, QueuePosition position, boolean byAge, @Nullable SortedSet<String> yieldsTo) {
         this(job, position, byAge, yieldsTo, NO_TURN);
     }
 
-    /** Sparing no job. */
+    /** A precedence that spares no job. */
     public Precedence(
             JobKey job, QueuePosition position, boolean byAge, @Nullable SortedSet<String> yieldsTo, long turn) {
         this(job, position, byAge, yieldsTo, turn, 0);
     }
 
-    /** The same with another {@link #sparedPriority}. */
+    /** A copy with another {@link #sparedPriority}. */
     public Precedence sparing(int priority) {
         return priority == sparedPriority ? this : new Precedence(job, position, byAge, yieldsTo, turn, priority);
     }
@@ -86,7 +86,7 @@ public record Precedence(
         return !job.equals(otherJob) && binds(otherJob.namespace(), other);
     }
 
-    /** Whether the job is served before {@code otherJob}, even if the claim does not hold against that. */
+    /** Whether the claim's job is served before {@code otherJob}, even if the claim does not hold against that job. */
     public boolean isAheadOf(JobKey otherJob, QueuePosition other) {
         return !job.equals(otherJob) && isAheadOf(otherJob.namespace(), other, true);
     }

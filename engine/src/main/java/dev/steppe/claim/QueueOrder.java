@@ -26,7 +26,7 @@ public record QueueOrder(long smallFirstMs, NodeAmounts capacity) {
         return policy.smallFirstMs() == 0 ? BY_AGE : of(policy.smallFirstMs(), capacityOfNodes(view), view);
     }
 
-    /** The same for a caller that follows {@link #capacityOfNodes} itself. */
+    /** The order in {@code view}, for a caller that keeps track of {@link #capacityOfNodes} itself. */
     public static QueueOrder of(long smallFirstMs, NodeAmounts ofNodes, StateView view) {
         return smallFirstMs == 0
                 ? BY_AGE
@@ -34,7 +34,7 @@ public record QueueOrder(long smallFirstMs, NodeAmounts capacity) {
                         smallFirstMs, NodeAmounts.limitsIn(view).plus(ofNodes).roundedDown());
     }
 
-    /** Reads every node. */
+    /** The total capacity of the nodes. Reads every node. */
     public static NodeAmounts capacityOfNodes(StateView view) {
         NodeAmounts capacity = NodeAmounts.NONE;
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
@@ -48,7 +48,7 @@ public record QueueOrder(long smallFirstMs, NodeAmounts capacity) {
         if (Math.max(0, waitedMs) >= smallFirstMs || job == null || job.type() != JobType.BATCH) {
             return byAge;
         }
-        double size = Double.MIN_NORMAL; // Behind the jobs that have waited, also if it needs nothing.
+        double size = Double.MIN_NORMAL; // Above 0, to stay behind the jobs that have waited long.
         for (TaskGroup group : job.groups()) {
             long limitMs = group.policies().maxRunDurationMs();
             NodeAmounts each = NodeAmounts.of(group).plus(NodeAmounts.ofLimits(group.limits()));

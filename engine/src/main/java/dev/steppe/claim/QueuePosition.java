@@ -29,7 +29,9 @@ public record QueuePosition(int priority, double sizeMs, long firstEvalId) imple
         return of(evaluation, view.job(evaluation.job()));
     }
 
-    /** The same for a caller that has the current version of the job; null if there is none. */
+    /**
+     * The position by age, for a caller that has already read {@code job}, the current version; null if there is none.
+     */
     public static QueuePosition of(Evaluation evaluation, @Nullable JobVersion job) {
         long sinceId = evaluation.blockage().since().evalId();
         long firstEvalId = sinceId == 0 ? evaluation.id() : sinceId;
@@ -45,8 +47,9 @@ public record QueuePosition(int priority, double sizeMs, long firstEvalId) imple
     }
 
     /**
-     * A task is as old as the backlog that it has left, and older than the tasks that are still there. So a task that
-     * has to run again is placed just before the entry that began its backlog.
+     * The job's age at its submission, on the scale of evaluation ids. A task is as old as the backlog that it has
+     * left, and older than the tasks that are still there. So a task that has to run again is ordered just before the
+     * entry that began its backlog.
      */
     private static long atSubmissionOf(JobVersion job) {
         long firstOfEntry = Evaluation.idAt(job.indexes().jobModifyIndex(), 0);

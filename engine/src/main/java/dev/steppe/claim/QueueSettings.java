@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * What operators have set about the queue of waiting jobs ({@code engine/docs/jobs/queue.md}).
  *
  * @param pools the reservation settings of node pools that have their own
- * @param weights of the namespaces that have one; empty = namespaces have no shares
+ * @param weights the weights of the namespaces that have one; empty = namespaces have no shares
  * @param roomFor the job of the {@link KeptRoom}; null if there is none
  */
 public record QueueSettings(
@@ -34,7 +34,7 @@ public record QueueSettings(
     public static final QueueSettings NONE =
             new QueueSettings(ReservationConfig.OFF, new TreeMap<>(), new TreeMap<>(), QueuePolicy.NONE, null);
 
-    /** Of a namespace without a weight, once another one has a weight. */
+    /** The weight of a namespace that has none set, once another namespace has a weight. */
     public static final int DEFAULT_WEIGHT = 1;
 
     /** The highest weight. */
@@ -48,15 +48,15 @@ public record QueueSettings(
             config -> new JsonFields().put("AfterMs", config.afterMs()).put("ByPriority", config.byPriority()),
             fields -> new ReservationConfig(fields.number("AfterMs"), fields.flag("ByPriority")));
 
-    /** One row, whose key is the empty text. */
+    /** The region's reservation settings: one row, whose key is the empty text. */
     public static final KeyValueTable<String, ReservationConfig> OF_REGION =
             new KeyValueTable<>(PREFIX + "region", KeyCodec.SINGLE, RESERVATION, KeyValueTable.Owner.none());
 
-    /** By the name of the pool, which owns the row. */
+    /** The reservation settings of node pools, by the name of the pool, which owns the row. */
     public static final KeyValueTable<String, ReservationConfig> OF_POOLS =
             new KeyValueTable<>(PREFIX + "pool/", KeyCodec.NAME, RESERVATION, NodePoolDetails::isOwnerGone);
 
-    /** By the name of the namespace. The row has no owner, since an embedded engine stores no namespaces. */
+    /** The weights, by the name of the namespace. A row has no owner, since an embedded engine stores no namespaces. */
     public static final KeyValueTable<String, Integer> WEIGHTS = new KeyValueTable<>(
             PREFIX + "weight/",
             KeyCodec.NAME,
@@ -66,7 +66,7 @@ public record QueueSettings(
                     fields -> checkedWeight(fields.intNumber("Weight"))),
             KeyValueTable.Owner.none());
 
-    /** One row, whose key is the empty text. */
+    /** The queue's policy: one row, whose key is the empty text. */
     public static final KeyValueTable<String, QueuePolicy> POLICY = new KeyValueTable<>(
             PREFIX + "policy",
             KeyCodec.SINGLE,
@@ -84,7 +84,10 @@ public record QueueSettings(
         weights = OrderedCopy.of(weights);
     }
 
-    /** The settings of a region. They have no effect below their level, and neither has a row that cannot be read. */
+    /**
+     * The settings of a region. A setting is ignored if the region's level is too low for it, or its row cannot be
+     * read.
+     */
     public static QueueSettings of(StateReads state) {
         if (!state.follows(ApplyRule.QUEUE_HAS_SETTINGS)) {
             return NONE;

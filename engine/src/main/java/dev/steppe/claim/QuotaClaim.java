@@ -8,12 +8,12 @@ import java.util.function.Predicate;
 /**
  * The part of a quota that the queue has granted to a waiting job, or that the job has reserved.
  *
- * @param amounts without what is sure to come free by {@code startMs}
- * @param need all that a reservation is for; nothing for a grant
+ * @param amounts the claimed amounts, without what is sure to come free by {@code startMs}
+ * @param need the whole need of a reservation; nothing for a grant
  */
 public record QuotaClaim(String quota, Precedence precedence, Usage amounts, long startMs, Usage need)
         implements Promise {
-    /** In place of a quota: the named amounts of the claim are of the region's limits. */
+    /** Used in place of a quota's name if the named amounts of the claim are limits of the region. */
     public static final String LIMITS = "";
 
     /** A claim that counts on the end of no allocation. */
@@ -26,7 +26,7 @@ public record QuotaClaim(String quota, Precedence precedence, Usage amounts, lon
         this(quota, precedence, amounts, UNKNOWN);
     }
 
-    /** The same claim as a reservation for so much. */
+    /** A copy that is a reservation with this need. */
     public QuotaClaim needing(Usage newNeed) {
         return new QuotaClaim(quota, precedence, amounts, startMs, newNeed);
     }

@@ -30,7 +30,7 @@ public final class RetryHolds {
     /** What a job keeps of a quota, or of the {@linkplain QuotaClaim#LIMITS limits}. */
     public record OfAccount(JobKey job, QueuePosition position, String quota, Usage amounts) {}
 
-    /** Neither argument may be written any more. */
+    /** Creates the holds; neither argument may be written any more. */
     public RetryHolds(Map<String, List<OfNode>> byNodeId, List<OfAccount> ofAccounts) {
         this.byNodeId = byNodeId;
         this.ofAccounts = ofAccounts;
@@ -80,7 +80,7 @@ public final class RetryHolds {
         return sum;
     }
 
-    /** The same for a quota or the limits. */
+    /** What a job at {@code position} must leave free of a quota, or of the limits. */
     public Usage against(JobKey job, QueuePosition position, String quota) {
         Usage sum = Usage.NONE;
         for (int i = 0; i < ofAccounts.size(); i++) {
@@ -92,7 +92,10 @@ public final class RetryHolds {
         return sum;
     }
 
-    /** Narrows {@code binds}, the claims that hold against the job, by what the job's own hold on the node passes. */
+    /**
+     * Narrows {@code binds}, the claims that hold against the job. If the job has a hold on the node, claims behind
+     * that hold no longer bind it.
+     */
     public Predicate<Precedence> narrow(Predicate<Precedence> binds, JobKey job, int ordinal, StateView view) {
         List<OfNode> holds = on(ordinal, view);
         for (int i = 0; i < holds.size(); i++) {
@@ -103,7 +106,9 @@ public final class RetryHolds {
         return binds;
     }
 
-    /** The same for a quota or the limits. */
+    /**
+     * Narrows {@code binds} by the job's own hold on a quota or on the limits: claims behind the hold do not bind it.
+     */
     public Predicate<Precedence> narrow(Predicate<Precedence> binds, JobKey job, String quota) {
         for (int i = 0; i < ofAccounts.size(); i++) {
             OfAccount hold = ofAccounts.get(i);

@@ -22,7 +22,7 @@ public record StoredUse(long atMs, SortedMap<String, OfPool> pools) {
     /** The whole of a pool. */
     public static final long WHOLE = 1_000_000_000_000L;
 
-    /** By the name of the namespace. The leader deletes a row that has faded or no longer counts. */
+    /** The stored use, by the name of the namespace. The leader deletes a row that has faded or no longer counts. */
     public static final KeyValueTable<String, StoredUse> TABLE = new KeyValueTable<>(
             "queue-use/",
             KeyCodec.NAME,
@@ -30,10 +30,10 @@ public record StoredUse(long atMs, SortedMap<String, OfPool> pools) {
             KeyValueTable.Owner.none());
 
     /**
-     * Fractions of {@link #WHOLE}.
+     * The use of one pool, in fractions of {@link #WHOLE}.
      *
-     * @param present what its live allocations use
-     * @param past the mean of that over time, weighted by the half-life
+     * @param present what the namespace's live allocations use
+     * @param past the mean use over time, weighted by the half-life
      */
     public record OfPool(long present, long past) {}
 

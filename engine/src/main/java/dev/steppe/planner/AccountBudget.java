@@ -64,7 +64,7 @@ final class AccountBudget {
         this.opening = opening;
     }
 
-    /** Null if the namespace has none. */
+    /** The budget of the namespace's quota; null if the namespace has no quota. */
     @Nullable
     QuotaBudget quota() {
         return quota;
@@ -93,7 +93,7 @@ final class AccountBudget {
         stopped.remove(live.id());
     }
 
-    /** A successor gets so much of the limits of a stopped allocation; negative amounts revert that. */
+    /** Passes these amounts of a stopped allocation's limits on to its successor; negative amounts revert that. */
     void inherit(NamedAmounts amounts) {
         withheld = withheld.minus(amounts);
     }
@@ -113,7 +113,7 @@ final class AccountBudget {
         return Charge.freedBy(victims, quota == null ? null : quota.quota(), view);
     }
 
-    /** The plan evicts allocations that free so much. */
+    /** Releases what the plan's victims free, and takes over each limit that they hold. */
     void evict(Charge freed) {
         for (int i = 0; i < freed.ofLimits().size(); i++) {
             takeOver(freed.ofLimits().nameAt(i));
@@ -128,7 +128,9 @@ final class AccountBudget {
         }
     }
 
-    /** No end is expected of an allocation that hangs. */
+    /**
+     * The amounts of the limits that allocations will free as they finish shutting down. Hung allocations do not count.
+     */
     private NamedAmounts comingFree() {
         if (comingFree == null) {
             List<NamedAmounts> parts = new ArrayList<>();

@@ -13,10 +13,10 @@ import dev.steppe.state.StateView;
  * Keeps the allocations of one group within the quota of their namespace and the limits of the region. Used for one
  * attempt.
  *
- * @param least what one allocation takes from them on any node
+ * @param least what one allocation takes from the quota and the limits on any node
  */
 record AccountFilter(AccountBudget budget, GroupUsage usage, Charge least, StateView view) {
-    /** {@code hasLimits}: whether the group's limits of the region count. */
+    /** The filter for one group; {@code hasLimits} is whether the group's limits of the region count. */
     static AccountFilter of(
             AccountBudget budget, TaskGroup group, SchedulerConfig ofPool, boolean hasLimits, StateView view) {
         GroupUsage usage = GroupUsage.of(group, ofPool, view.level());

@@ -25,7 +25,7 @@ public final class AccountTrial {
     private final AccountBudget budget;
     private final SortedSet<String> lacking = new TreeSet<>();
 
-    /** Nothing is taken yet. */
+    /** A trial in which no allocation is charged yet. */
     public AccountTrial(JobVersion job, StateView view) {
         this.view = view;
         ofPool = view.config().in(view.pool(job.spec().nodePool()));
@@ -48,12 +48,12 @@ public final class AccountTrial {
         budget.take(chargeOf(group));
     }
 
-    /** Gives back what a live allocation of the job has, as its replacement would. */
+    /** Releases the charge of a live allocation of the job, as its replacement would. */
     public void stop(Allocation live) {
         budget.stop(live, /* isLost= */ false);
     }
 
-    /** Gives back what these live allocations of any jobs have. */
+    /** Releases the charges of these live allocations, which may belong to any job. */
     public void end(List<Allocation> others) {
         budget.release(budget.freedBy(others));
     }

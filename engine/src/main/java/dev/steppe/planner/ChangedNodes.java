@@ -25,10 +25,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that has to be reconciled of a system job that was at rest when single nodes changed. A join or a loss costs the
- * same in a fleet of any size; a node that returns also costs a search for its ended allocations among the job's rows.
- * A job that waits has its {@link UnsettledNodes}. After every other event, and if one node's allocation may decide
- * about another's, the job is reconciled wholly.
+ * The nodes and allocations to reconcile when single nodes have changed under a system job that was at rest. A join or
+ * a loss costs the same in a fleet of any size; a node that returns also costs a search for its ended allocations among
+ * the job's rows. A job that waits has its {@link UnsettledNodes}. After every other event, and if one node's
+ * allocation may decide about another's, the job is reconciled wholly.
  *
  * @param nodes by ordinal
  * @param allocations by id: the job's allocations on these nodes, and a live allocation of the current version for each
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations, List<Evaluation> requests) {
 
-    /** Null if the job has to be reconciled wholly. */
+    /** The part of the job that this evaluation has to reconcile; null if the job has to be reconciled wholly. */
     static @Nullable ChangedNodes of(
             Evaluation evaluation, JobVersion job, StateView view, UnsettledNodes.Cache waiting) {
         if (job.spec().type() != JobType.SYSTEM

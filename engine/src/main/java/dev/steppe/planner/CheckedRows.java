@@ -9,7 +9,9 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.state.StateView;
 import java.util.List;
 
-/** What a planner does for the rows of its plan because apply runs no checks of embedders. Stateless. */
+/**
+ * The steps by which a planner enforces the embedder's checks on its plan, since apply does not run them. Stateless.
+ */
 final class CheckedRows {
     private CheckedRows() {}
 

@@ -33,7 +33,7 @@ final class ClaimFilter {
     /** No granted node is left. */
     static final int NONE = -1;
 
-    /** A search passes over so many nodes that are granted to other jobs at little cost. */
+    /** The number of nodes granted to other jobs that a search can skip at little cost. */
     private static final int PASSED_MAX = 64;
 
     private final Claims claims;
@@ -48,7 +48,7 @@ final class ClaimFilter {
     private final Int2IntHashMap placedCounts = new Int2IntHashMap(0); // by ordinal, on claimed nodes
     /** How many more allocations may go to nodes that are granted at the job's own priority. */
     private int shareLeft;
-    /** The node of the allocation that the next one replaces, which takes only what that one frees; -1 = none. */
+    /** The node of the predecessor, if the next allocation needs only what its predecessor frees; -1 = none. */
     private int replacedOn = -1;
 
     /** The node on which the predecessor of the next allocation has left room; empty = none. */
@@ -122,7 +122,8 @@ final class ClaimFilter {
     }
 
     /**
-     * Null if no claim concerns the job. Jobs that run on every node have no other node to go to, and ignore claims.
+     * The filter for the job; null if no claim concerns the job. Jobs that run on every node have no other node to go
+     * to, and ignore claims.
      */
     static @Nullable ClaimFilter of(
             Claims claims,
@@ -140,12 +141,12 @@ final class ClaimFilter {
         return filter;
     }
 
-    /** The next allocation replaces one on this node that is no smaller; null = it does not. */
+    /** Records the node on which the next allocation replaces an allocation that is no smaller; null = none. */
     void replace(@Nullable NodeRow node) {
         replacedOn = node == null ? -1 : node.ordinal();
     }
 
-    /** The next allocation succeeds this one; null = none. */
+    /** Records the predecessor of the next allocation; null = none. */
     void follow(@Nullable AllocationId previous) {
         AllocationCursor row = previous == null || claims.retries().isEmpty()
                 ? null
@@ -258,7 +259,9 @@ final class ClaimFilter {
         return isSpared ? Claim.RESERVED : null;
     }
 
-    /** What the job must leave to moves. It takes their room only if it finds no other, and could evict them. */
+    /**
+     * The amounts that the job must leave to moves. It uses their room only if it finds no other and could evict them.
+     */
     private NodeAmounts heldOn(int ordinal) {
         MoveHold hold = claims.holdOn(ordinal);
         return hold == null || (!sparesLaterJobs && outranks(hold)) ? NodeAmounts.NONE : hold.against(job);
@@ -287,7 +290,9 @@ final class ClaimFilter {
                 && view.config().in(view.pool(spec.nodePool())).preemption().isAllowedFor(spec.type());
     }
 
-    /** Whether the allocation would keep what a reservation expects back from allocations that the plan stops. */
+    /**
+     * Whether the new allocation would delay a reservation that counts on the end of allocations that the plan stops.
+     */
     private boolean outstaysPredecessors(int ordinal, NodeClaim claim, TaskGroup group) {
         if (claim.reservations().isEmpty()
                 || !proposal.isChangedOn(ordinal)
@@ -343,7 +348,7 @@ final class ClaimFilter {
         }
     }
 
-    /** An allocation that was {@linkplain #placed placed} on the node looks for another, with the same turn. */
+    /** Reverts {@link #placed}, so that the allocation can look for another node without losing its turn. */
     void withdrawn(int ordinal) {
         replacedOn = -1;
         NodeClaim claim = claims.on(ordinal);
@@ -380,7 +385,7 @@ final class ClaimFilter {
         return freeFor(need, ordinal).minus(claimed).covers(need);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Comparing groups costs more than reading one.
+    @SuppressWarnings("ReferenceEquality") // Comparing two groups costs more than computing the need again.
     private NodeAmounts needOn(int ordinal, TaskGroup group) {
         if (group != lastGroup) {
             lastGroup = group;
@@ -389,7 +394,7 @@ final class ClaimFilter {
         return lastNeed.on(ordinal, proposal.view());
     }
 
-    /** Cores, devices and ports are counted only if {@code need} has any. */
+    /** The free amounts of the node. Cores, devices and ports are counted only if {@code need} has any. */
     private NodeAmounts freeFor(NodeAmounts need, int ordinal) {
         return need.freeOf(search.free(ordinal), ordinal, proposal);
     }

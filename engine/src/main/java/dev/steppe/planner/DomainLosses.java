@@ -92,10 +92,12 @@ final class DomainLosses {
     /** An allocation that may be evicted; {@code loss} includes the rest of its gang. */
     private record Victim(JobKey job, NodeAmounts amounts, Loss loss) {}
 
-    /** {@code victims}: the cheapest first. */
+    /** A node with its free amounts and its possible victims, the cheapest first. */
     private record Site(int ordinal, NodeAmounts free, List<Victim> victims) {}
 
-    /** {@code victims} free so many more places on one node; {@code price} is their number for each place. */
+    /**
+     * Evicting {@code victims} frees {@code placeCount} more places on one node; {@code price} is victims per place.
+     */
     private record Step(int placeCount, List<Victim> victims, double price) {
         int lostWork() {
             return victims.stream()
@@ -138,7 +140,7 @@ final class DomainLosses {
         return null;
     }
 
-    /** For the sum of what several groups need, as if the domain were one node. */
+    /** The estimate for the summed needs of several groups, as if the domain were one node. */
     private @Nullable Loss estimateTotal(List<Site> sites, int highest) {
         NodeAmounts free = sites.stream().map(Site::free).reduce(NodeAmounts.NONE, NodeAmounts::plus);
         List<Victim> victims = sites.stream()
@@ -153,7 +155,7 @@ final class DomainLosses {
         return free.covers(room.total()) ? lossOf(victims.subList(0, count)) : null;
     }
 
-    /** Counts each gang once. */
+    /** The total loss of these victims, in which each gang counts once. */
     private static Loss lossOf(List<Victim> victims) {
         Set<JobKey> gangs = new HashSet<>(); // look-up only
         Loss loss = Loss.NONE;
@@ -182,7 +184,7 @@ final class DomainLosses {
         return gangSizes.computeIfAbsent(gang, key -> view.countOfJob(key, row -> !row.isTerminal()));
     }
 
-    /** With victims up to the priority {@code highest}; null if they are not enough. */
+    /** The estimate for one demand with victims up to the priority {@code highest}; null if they free too little. */
     private @Nullable Loss estimate(List<Site> sites, MemberDemand demand, int highest) {
         List<Step> steps = new ArrayList<>();
         for (Site site : sites) {

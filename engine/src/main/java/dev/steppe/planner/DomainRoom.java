@@ -35,8 +35,11 @@ final class DomainRoom {
     private record Measure(long wanted, long[] byDomain) {}
 
     /**
-     * {@code groups} have the needs of the gang, and {@code all} has them together; it is the same if there is only one
-     * group. Among equal domains the first from the node at {@code firstOrdinal} on is preferred.
+     * Counts the room of each domain. Among equal domains, the first from the node at {@code firstOrdinal} on is
+     * preferred.
+     *
+     * @param groups the demand of each group of the gang
+     * @param all the demand of all members together; the same as the group's if there is only one group
      */
     DomainRoom(
             Domains domains,
@@ -93,7 +96,7 @@ final class DomainRoom {
         return sums;
     }
 
-    /** Those of the groups, and that of all members together if there are several groups. */
+    /** The demand of each group, and the demand of all members together if there are several groups. */
     List<MemberDemand> demands() {
         return demands;
     }
@@ -103,7 +106,7 @@ final class DomainRoom {
         return total;
     }
 
-    /** Cores, devices and named amounts are counted only if the gang needs any. */
+    /** The free amounts of the node. Cores, devices and named amounts are counted only if the gang needs any. */
     NodeAmounts freeOn(int node) {
         return total.freeOf(search.free(node), node, proposal);
     }
@@ -113,7 +116,7 @@ final class DomainRoom {
         return room.fittingCount(demand.need().on(node, proposal.view()), demand.perNodeMax());
     }
 
-    /** The domains with a feasible node, that with the least room first. */
+    /** The domains with a feasible node, in ascending order of their room. */
     List<Integer> byRoom() {
         double[] room =
                 IntStream.range(0, domains.count()).mapToDouble(this::roomOf).toArray();
@@ -124,7 +127,7 @@ final class DomainRoom {
                 .toList();
     }
 
-    /** The domains with a feasible node, that which takes the largest part of the gang first. */
+    /** The domains with a feasible node, in descending order of the part of the gang that they have room for. */
     List<Integer> byPart() {
         double[] part =
                 IntStream.range(0, domains.count()).mapToDouble(this::partOf).toArray();
@@ -164,8 +167,8 @@ final class DomainRoom {
     }
 
     /**
-     * {@code own} and a few more domains in which the gang may fit: those that take most of it, and last the smallest
-     * that takes the rest. Empty if all together are too small.
+     * {@code own} and a few more domains in which together the gang may fit. The domains with room for most of the gang
+     * come first, and the smallest domain with room for the rest last. Empty if all domains together are too small.
      */
     List<Integer> fewest(List<Integer> own) {
         List<Integer> chosen = new ArrayList<>();

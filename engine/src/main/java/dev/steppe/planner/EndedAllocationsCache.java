@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * does not read all finished work again. Changes no plan. Owned by one planner.
  */
 final class EndedAllocationsCache {
-    /** Fewer allocations are read as fast as their changes are found. */
+    /** The smallest job that is cached: fewer allocations are read as fast as their changes are found. */
     static final int ALLOCATIONS_MIN = 64;
 
     private static final int JOBS_MAX = 256;
@@ -25,7 +25,7 @@ final class EndedAllocationsCache {
 
     private record Entry(long jobModifyIndex, BatchRun run, AllocationWatch watch, EndedAllocations ended) {}
 
-    /** What is known of {@code job}, which is the current version in {@code view}; null if it was purged. */
+    /** The known ended allocations of {@code job}, which is the current version in {@code view}, or null if purged. */
     EndedAllocations of(@Nullable JobVersion job, BatchRun run, StateView view) {
         if (job == null
                 || job.stopped()

@@ -68,11 +68,11 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     private @Nullable JobVersion submitted; // takes the place of the current version
     private Claims allClaims = Claims.NONE;
     private QueuePosition position = QueuePosition.LAST;
-    private long runMs = Long.MAX_VALUE; // within which the job ends, as far as claims ask
+    private long runMs = Long.MAX_VALUE; // the job's longest time limit, if there are claims
     private @Nullable ClaimFilter claims;
     private @Nullable GroupOrder groupOrder; // null unless the job is a gang
     private @Nullable TopologySearch topology; // null unless the gang has one
-    private @Nullable ChangedNodes changed; // null unless only they are reconciled
+    private @Nullable ChangedNodes changed; // null unless only changed nodes are reconciled
     private @Nullable QuotaBudget quota;
     private @Nullable AccountBudget accounts; // null until it is needed
 
@@ -81,10 +81,10 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     private List<AllocationId> heldBack = List.of();
     private JobMoves moves;
 
-    private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
-    private boolean hasRefusedUpdate; // in place, for a reason that plans in flight may have caused
+    private @Nullable GroupContext inPlaceTerms; // terms of the last in-place check
+    private boolean hasRefusedUpdate; // an update in place was refused, perhaps because of plans in flight
 
-    /** {@code proposal}: the state that the search uses. */
+    /** Prepares an attempt on {@code proposal}, the state that the search uses. */
     EvaluationPlanner(Planner planner, Evaluation evaluation, ProposedState proposal) {
         this.planner = planner;
         this.evaluation = evaluation;
@@ -138,7 +138,10 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
                 : GangReconciler.reconcile(job, evaluation, view, yields(), rows -> reconcileInput(job, rows));
     }
 
-    /** A dry run shows what its own version changes. */
+    /**
+     * Whether the job is the blocked gang that must stop its members. Never in a dry run, which shows only what its own
+     * version changes.
+     */
     private boolean yields() {
         return submitted == null
                 && evaluation.job().equals(allClaims.yieldingGang())
@@ -360,13 +363,16 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
         return tooLong == null ? concluded(plan, wanted, draft, job, system) : tooLong;
     }
 
-    /** For a plan that exceeds {@code bytesMax} by the rough count of its draft; null if it fits after all. */
+    /**
+     * The failure report for a plan that exceeds {@code bytesMax} by its draft's rough count; null if it fits after
+     * all.
+     */
     private @Nullable PlanAttempt reportIfTooLong(Plan plan, @Nullable JobVersion job, long bytesMax) {
         long excessBytes = PlanSize.of(plan) - planner.config().bytesMax();
         return excessBytes > 0 ? FaultReport.tooLong(evaluation, job, view, bytesMax + excessBytes, bytesMax) : null;
     }
 
-    /** For a draft in which every allocation that was tried has found a node. */
+    /** Whether the result depends on the plans in flight, although every allocation that was tried has found a node. */
     private boolean needsPlansInFlight(@Nullable JobVersion job, PlanDraft draft, List<Plan.InPlace> updates) {
         if (draft.stops().isEmpty() && updates.isEmpty()) {
             return !draft.failures().isEmpty();

@@ -31,7 +31,7 @@ public final class EvaluationRun {
     private long waitIndex;
     private int refusedCount;
     private boolean waitsForPlansInFlight; // until a view contains all plans that the planner submitted
-    private boolean foundNothingToTake; // in the attempt that it waits after
+    private boolean foundNothingToTake; // in the last attempt, whose result was not sure
     private PlanAttempt attempt = PlanAttempt.nothing(0);
 
     /** The run of an evaluation that must not be planned on a view below {@code waitIndex}. */
@@ -76,7 +76,7 @@ public final class EvaluationRun {
                 Waiting waiting,
                 Shortfall shortfall)
                 implements Step {
-            /** A conclusion without an account of unplaced allocations. */
+            /** A conclusion without a {@link Shortfall}. */
             public Conclude(
                     Evaluation.Status status, long snapshotIndex, List<GroupFailure> failures, Waiting waiting) {
                 this(status, snapshotIndex, failures, waiting, Shortfall.NONE);
@@ -110,14 +110,14 @@ public final class EvaluationRun {
                 && !((waitsForPlansInFlight || planner.checks().seeNeighbours()) && planner.hasPlansInFlight(view));
     }
 
-    /** The plans that the run has waited for have their outcome: it may plan on top of later ones. */
+    /** Records that the awaited plans have their outcome, so the run may plan on top of later plans in flight. */
     public void stopWaiting() {
         waitsForPlansInFlight = false;
     }
 
     /**
-     * For a run that waits for plans in flight: whether {@code later} may be planned meanwhile on {@code view}, which
-     * must be that of the last attempt. It may unless it could take capacity or quota that this job gets first.
+     * Whether {@code later} may be planned while this run waits for plans in flight. It may unless it could take
+     * capacity or quota that this job gets first. {@code view} must be the view of the last attempt.
      */
     public boolean mayBePassedBy(Evaluation later, StateView view) {
         JobVersion own = view.job(evaluation.job());
@@ -152,7 +152,9 @@ public final class EvaluationRun {
         return plan(view, Claims.NONE, QueuePosition.LAST);
     }
 
-    /** The same for a job at {@code position} of the queue, under the {@code claims} in that view. */
+    /**
+     * Like {@link #plan(StateView)}, for a job at {@code position} of the queue, under the {@code claims} in that view.
+     */
     public Step plan(StateView view, Claims claims, QueuePosition position) {
         if (!isNewEnough(view)) {
             return new Step.Await(waitIndex);

@@ -48,7 +48,7 @@ final class Evictions {
     private final List<Row> rows = new ArrayList<>();
     private final Map<AllocationId, Row> rowsById = new HashMap<>(); // never iterated
     private final List<Unit> units = new ArrayList<>();
-    private int firstChangedRow = Integer.MAX_VALUE; // that has lost a victim or has moved
+    private int firstChangedRow = Integer.MAX_VALUE; // the first row that has lost a victim or has moved
     private long leftBytes;
 
     /** A placement of the plan. */
@@ -167,8 +167,9 @@ final class Evictions {
     }
 
     /**
-     * Keeps the unit if the placements in its way fit without other victims; otherwise changes nothing. One group may
-     * have another node and another not, so each group on its nodes is the first to make way once.
+     * Cancels the unit's eviction if the placements in its way fit without other victims; otherwise changes nothing.
+     * Some groups may fit on another node while others do not, so each group on the unit's nodes is tried once as the
+     * first to make way.
      */
     private boolean canStay(Unit unit, boolean hasStops) {
         List<String> groups = unit.members().stream()
@@ -233,7 +234,9 @@ final class Evictions {
         return search.nodeIdBytes(choice.nodeOrdinal()) + PlanSize.ofPlace(choice.held(), false);
     }
 
-    /** Withdraws the placements that have parts of {@code members}, and then others until these have room. */
+    /**
+     * Withdraws the placements that use ports, cores or devices of {@code members}, then others until the members fit.
+     */
     private void makeWay(
             @Nullable NodeRow node, List<Allocation> members, String firstGroup, List<Withdrawn> withdrawn) {
         if (node == null) {
@@ -278,7 +281,10 @@ final class Evictions {
         return new Withdrawn(row, provisional, row.choice);
     }
 
-    /** The same node if the row still fits there, else any; null if it needs victims or exceeds an account. */
+    /**
+     * A new choice for the row: the same node if the row still fits there, else any node; null if the row needs victims
+     * or exceeds an account.
+     */
     private @Nullable PlacementChoice chooseAgain(Row row, boolean hasStops) {
         Wish request = row.request;
         Wish.Where there = Wish.Where.only(row.choice.node().node().id());
@@ -299,7 +305,10 @@ final class Evictions {
         return isAllowed ? choice : null;
     }
 
-    /** Apply verifies volumes and siblings row by row, before later rows have freed anything. */
+    /**
+     * Whether the row may get another node. Apply verifies volumes and siblings row by row, before later rows have
+     * freed anything.
+     */
     private static boolean mayMove(Row row, boolean hasStops) {
         Wish request = row.request;
         return request.where().only().isEmpty()
@@ -361,7 +370,10 @@ final class Evictions {
         return evictions;
     }
 
-    /** Apply frees the resources of a victim only from its placement on, and now an earlier one may need them. */
+    /**
+     * The first placement that may need what the unit frees. Apply frees a victim's resources only from the placement
+     * that evicts it on, and after sparing an earlier placement may need them.
+     */
     private int firstToNeed(Unit unit, Map<String, Integer> firstOn) {
         int place = firstToCharge(accounts.freedBy(unit.members()), Math.min(unit.row().number, firstChangedRow));
         for (Allocation member : unit.members()) {

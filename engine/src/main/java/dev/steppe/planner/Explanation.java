@@ -38,7 +38,7 @@ public record Explanation(
             SortedMap<String, Map<Change, Integer>> desiredUpdates,
             SortedMap<String, Integer> queued,
             SortedMap<String, Integer> preemptions) {
-        /** For no groups. */
+        /** The counts of no group. */
         static final Counts NONE = new Counts(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
         /** Takes ordered copies. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FaultReport {
     private static final int MESSAGE_MAX_CHARS = 500;
-    /** Leaves room for the words before the exception. */
+    /** The longest text of an exception; it leaves room in the message for the words before it. */
     private static final int EXCEPTION_MAX_CHARS = 485;
 
     private FaultReport() {}

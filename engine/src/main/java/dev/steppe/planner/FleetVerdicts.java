@@ -35,8 +35,8 @@ final class FleetVerdicts {
     private final GroupContext groupContext;
     private final FleetFeasibility fleet;
     private final FilteredNodes filteredNodes;
-    private final Shortages shortages; // of the feasible nodes
-    private final BitSet claimed = new BitSet(); // by position among them
+    private final Shortages shortages; // the shortages of the feasible nodes
+    private final BitSet claimed = new BitSet(); // by position among the feasible nodes
     private final Wish request;
     private final PlacementSearch search;
 
@@ -124,7 +124,10 @@ final class FleetVerdicts {
         return verdicts;
     }
 
-    /** Empty if a check of an embedder now accepts the node that the survey refused. */
+    /**
+     * The first reason why the node is infeasible; empty if an embedder's check now accepts a node that the survey
+     * refused.
+     */
     private CodedReason firstReason(int ordinal) {
         CodedReason further = filteredNodes.furtherReason(ordinal);
         return further != null
@@ -132,7 +135,10 @@ final class FleetVerdicts {
                 : Objects.requireNonNullElse(groupContext.feasibility().reason(ordinal), ReasonCode.NONE.reason());
     }
 
-    /** The plan has changed since the first reason was found, so {@code others} may lack it. */
+    /**
+     * The texts of {@code first} and {@code others}. The plan has changed since {@code first} was found, so
+     * {@code others} may lack it.
+     */
     private static List<String> all(CodedReason first, List<CodedReason> others) {
         return Stream.concat(Stream.of(first), others.stream())
                 .map(CodedReason::text)

@@ -41,7 +41,7 @@ final class GangPacking {
         left = new NodeAmounts[nodeCount];
     }
 
-    /** For each group the node of each allocation; empty if no division was found. */
+    /** The node of each allocation, by group; empty if no division was found. */
     List<int[]> divide(List<Group> groups) {
         if (groups.stream().anyMatch(group -> fill(group).length < group.count)) {
             return List.of();
@@ -57,7 +57,7 @@ final class GangPacking {
         return Collections.unmodifiableList(division);
     }
 
-    /** The first places of the group, as many as it needs or there are. */
+    /** The nodes of the first free places for the group: as many as it needs, or all places if there are fewer. */
     private int[] fill(Group group) {
         return IntStream.of(group.nodes)
                 .flatMap(node -> IntStream.generate(() -> node).limit(roomFor(group, node)))

@@ -33,9 +33,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the changes of a gang those of one unit; see {@code engine/docs/jobs/all-at-once.md}, Losing a member. The
- * reconciler decides about each allocation by itself. This class holds its placements back while one member cannot be
- * replaced, and restarts a gang by showing it the other members as lost too. Used once.
+ * Reconciles a gang as one unit; see {@code engine/docs/jobs/all-at-once.md}, Losing a member. The reconciler decides
+ * about each allocation by itself. This class holds its placements back while one member cannot be replaced, and
+ * restarts a gang by showing it the other members as lost too. Used once.
  */
 final class GangReconciler {
     private final JobVersion job;
@@ -150,7 +150,10 @@ final class GangReconciler {
                 .toList();
     }
 
-    /** A failure before the current version does not keep the gang down: no update could replace that member alone. */
+    /**
+     * Whether the ended member is to be replaced by a restart of the gang. A failure before the current version does
+     * not keep the gang down, since no update could replace that member alone.
+     */
     private boolean awaitsRestart(Allocation row, boolean isDown) {
         boolean isOutdated = !row.origin().isOf(job)
                 && row.createIndex() < job.indexes().jobModifyIndex()
@@ -230,7 +233,7 @@ final class GangReconciler {
             }
         }
 
-        /** Whether the row is the last of its name, which nothing takes over. */
+        /** Whether the row is the newest allocation of its name, and has no successor now or after these changes. */
         private boolean isUnreplaced(Allocation row) {
             return row.equals(holders.get(row.slot()))
                     && row.history().next() == null
@@ -252,7 +255,7 @@ final class GangReconciler {
             return !isBeyondCount(row, job) || !(isGivenUp || job.spec().type().runsToCompletion());
         }
 
-        /** Whether it hangs or has been lost too often, or will be by these changes. */
+        /** Whether the member hangs or has been lost too often, counting a loss in these changes. */
         private boolean isGivenUp(Allocation row) {
             if (row.isTerminal()) {
                 return Losses.isGivenUp(job, row) || (hangs(row) && row.origin().isOf(job));
@@ -300,7 +303,7 @@ final class GangReconciler {
                                     placement.canary() || (placement.stop() != null && !placement.rescheduled()));
         }
 
-        /** Whether the gang has lost a member since {@code oldest}, a live one, was placed. */
+        /** Whether the gang has lost a member since {@code oldest}, its oldest live member, was placed. */
         boolean losesMember(Allocation oldest) {
             for (Allocation row : rows) {
                 if (!row.origin().canary() && (row.isTerminal() ? hasLeftGap(row, oldest) : isLeaving(row))) {
@@ -319,13 +322,16 @@ final class GangReconciler {
                             || (stop.lost() && live.history().next() == null);
         }
 
-        /** A name that a plan has stopped is missing only if the count has grown since. */
+        /**
+         * Whether the ended member is missing from the running gang. A name that a plan has stopped is missing only if
+         * the count has grown since.
+         */
         private boolean hasLeftGap(Allocation ended, Allocation oldest) {
             Placement replacement = replacements.get(ended.id());
             if (replacement != null && replacement.stop() != null) {
                 return replacement.rescheduled();
             }
-            // No plan has stopped the member that its worker no longer has.
+            // An abandoned member, which its worker no longer has, was not stopped by a plan either.
             boolean isUnplanned = ended.status().desired() != DesiredStatus.STOP
                     || ended.status().cause() == StopCause.ABANDONED;
             return isLeftFailed(ended)
@@ -347,8 +353,8 @@ final class GangReconciler {
         }
 
         /**
-         * Lost members are stopped as such, and so is one that moves. A disconnected one that must not be replaced is
-         * left alone.
+         * Whether the restart has to add a stop for the live member. Lost and moving members have stops of their own. A
+         * disconnected member that must not be replaced is left alone.
          */
         boolean isStoppedForRestart(Allocation live) {
             Plan.Stop stop = stops.get(live.id());
@@ -360,7 +366,7 @@ final class GangReconciler {
                     : !stop.lost() && !isPinned(replacements.get(live.id()));
         }
 
-        /** Only what does not depend on placements. */
+        /** The changes that do not depend on placements. */
         ReconcileResult withoutPlacements() {
             return wanted.placements().isEmpty()
                     ? wanted
@@ -376,7 +382,10 @@ final class GangReconciler {
                             wanted.desiredUpdates());
         }
 
-        /** A restart after a failure is an attempt of every member, so the limit holds whichever fails next. */
+        /**
+         * The changes, with a restart after a failure counted as a reschedule attempt of every member. The limit of
+         * attempts then holds whichever member fails next.
+         */
         ReconcileResult withSharedAttempt() {
             if (wanted.placements().stream().noneMatch(placement -> placement.rescheduled() && !placement.canary())) {
                 return wanted;

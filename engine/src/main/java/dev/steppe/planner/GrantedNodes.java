@@ -21,7 +21,7 @@ final class GrantedNodes {
     private Claims shown = Claims.NONE;
     private int nodeCount;
 
-    /** Answers for these claims from now on. */
+    /** Updates the nodes to these claims. */
     @SuppressWarnings("ReferenceEquality") // The queue keeps the object of a claim that has not changed.
     void show(Claims claims) {
         int end = claims.sharesNodesWith(shown) ? 0 : Math.max(claims.endOrdinal(), shown.endOrdinal());

@@ -51,7 +51,9 @@ record GroupContext(
         return accounts == null ? this : new GroupContext(version, group, config, feasibility, claims, null);
     }
 
-    /** For the successor of a move, which preempts nothing. If the move holds its room, no claim is in its way. */
+    /**
+     * The terms for the successor of a move, which preempts nothing. If the move holds its room, claims are ignored.
+     */
     GroupContext forMove(boolean holdsRoom) {
         SchedulerConfig peaceful = new SchedulerConfig(
                 config.algorithm(),

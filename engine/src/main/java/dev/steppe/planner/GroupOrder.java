@@ -83,7 +83,7 @@ final class GroupOrder {
         Set<String> failed = draft.failedTerms().keySet();
         // A packing has not chosen its nodes by their victims, so it must not evict.
         if (!packed.isEmpty() && !(failed.isEmpty() && draft.evictions().isEmpty())) {
-            packed = List.of(); // The reasons of a failure must be those of all nodes.
+            packed = List.of(); // Try once more, since a failure must report the reasons of all nodes.
             return true;
         }
         if (groups.size() < 2 || failed.isEmpty() || hasPacked) {

@@ -17,13 +17,13 @@ final class GroupTally {
 
     int unplacedCount;
 
-    /** Had a node, but the plan is all-at-once and incomplete. */
+    /** The number of allocations that had a node, but were dropped because the all-at-once plan is incomplete. */
     int droppedCount;
 
-    /** Known to find no node before any was tried. */
+    /** The number of allocations that were known to find no node before any was tried. */
     int expectedCount;
 
-    /** Null until an allocation has found no node. */
+    /** The group's first failure; null until an allocation has found no node. */
     @Nullable
     Failure failure;
 
@@ -40,7 +40,7 @@ final class GroupTally {
             Supplier<FleetCounts> counts,
             @Nullable FleetVerdicts verdicts) {}
 
-    /** Null if every allocation has a node. */
+    /** The group's failure report; null if every allocation has a node. */
     @Nullable
     GroupFailure report() {
         return failure == null

@@ -36,10 +36,10 @@ public final class JobInspection {
     private final List<Evaluation> evaluations;
     private boolean hasDueEvaluation;
     private @Nullable Evaluation blocked;
-    /** Repeats an evaluation that has failed. */
+    /** The evaluation that repeats a failed evaluation; null if there is none. */
     private @Nullable Evaluation retry;
 
-    /** The current version {@code job} of {@code view}, at log time {@code nowMs}. Reads the job's evaluations. */
+    /** Inspects {@code job}, the current version in {@code view}, at log time {@code nowMs}. Reads its evaluations. */
     public JobInspection(StateView view, JobVersion job, long nowMs) {
         this.view = view;
         this.job = job;
@@ -118,7 +118,10 @@ public final class JobInspection {
         return row.createIndex() == placedIndex && row.modifyIndex() == placedIndex && !row.isTerminal();
     }
 
-    /** An evaluation that lost its races keeps its trigger if it finds no node later, and then waits in the queue. */
+    /**
+     * Whether the blocked evaluation waits for a retry after lost races. The trigger alone does not show that: such an
+     * evaluation keeps it if it finds no node later, and then waits in the queue.
+     */
     private static boolean isRetry(Evaluation blocked) {
         return blocked.trigger() == Trigger.MAX_PLAN_ATTEMPTS
                 && blocked.blockage().withSince(Blockage.Since.UNKNOWN).equals(Blockage.NONE);
@@ -177,14 +180,18 @@ public final class JobInspection {
         return verb + " " + count + (count == 1 ? " allocation" : " allocations");
     }
 
-    /** A parent has no allocations, and only an operator takes a finished sysbatch run to the nodes that it missed. */
+    /**
+     * Whether the job gets no evaluations. A parent has no allocations, and only an operator extends a finished
+     * sysbatch run to the nodes that it missed.
+     */
     private boolean isNeverEvaluated() {
         return (job.spec().lineage().isParent() && !job.stopped()) || BatchRun.isOver(view, job);
     }
 
     /**
-     * False for a job that an earlier release left at rest, until something happens to it that causes an evaluation.
-     * This build may want other allocations than that release did, and an upgrade starts and stops nothing.
+     * Whether the sweep covers the job. False for a job that an earlier release left at rest, until something happens
+     * to it that causes an evaluation. This build may want other allocations than that release did, and an upgrade
+     * starts and stops nothing.
      */
     private boolean isSwept() {
         if (!view.follows(ApplyRule.LEADERS_SWEEP_JOBS)) {

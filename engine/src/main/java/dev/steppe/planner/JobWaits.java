@@ -39,8 +39,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the waits of a job for which a planner can do nothing now. It decides nothing: it describes what the reconciler
- * wants and cannot have, and the rows that the reconciler leaves as they are. Used once.
+ * Names the waits of a job for which a planner can do nothing now. It decides nothing: it describes the wanted
+ * placements that found no node, and the rows that the reconciler leaves as they are. Used once.
  */
 final class JobWaits {
     private final StateView view;
@@ -56,7 +56,7 @@ final class JobWaits {
 
     private @Nullable StartOrder startOrder; // created on demand
 
-    /** {@code nodeId} is empty unless the job runs on every node. */
+    /** The name of an allocation; {@code nodeId} is empty unless the job runs on every node. */
     private record Name(String group, int ordinal, String nodeId) {}
 
     JobWaits(StateView view, JobVersion job) {
@@ -64,7 +64,7 @@ final class JobWaits {
         this.job = job;
     }
 
-    /** The whole job waits for this alone, until log time {@code untilMs}; 0 = no time. */
+    /** The state of a job that waits for this reason alone, until log time {@code untilMs}; 0 = no known time. */
     JobState only(ReasonCode reason, long untilMs) {
         add(reason, "", 0, untilMs);
         return JobState.waitingFor(List.copyOf(waits.values()));
@@ -171,7 +171,7 @@ final class JobWaits {
             untilMs = group.isArmed() ? untilMs : 0; // No deadline runs once all canaries have been healthy.
         }
         if (unplacedGroups.contains(group.group()) && group.placedCount() <= group.healthyCount()) {
-            return; // No allocation is on trial, and the next one has a wait of its own.
+            return; // No allocation awaits its health verdict, and the next placement reports its own wait.
         } else if (lackingCount > 0) {
             add(ReasonCode.AWAITS_HEALTH, group.group(), lackingCount, untilMs);
         } else if (canaries.isWaiting()) {
@@ -210,13 +210,16 @@ final class JobWaits {
         return vacant;
     }
 
-    /** Its update cannot use the room that it frees. */
+    /** Whether the allocation is outdated and its node is draining, so that its update cannot reuse the room. */
     private boolean isOutdatedOnDrainingNode(AllocationCursor row) {
         NodeRow node = row.isTerminal() || row.origin().isOf(job) ? null : view.node(row.nodeId());
         return node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
     }
 
-    /** The job's own allocations that are shutting down have a wait already. */
+    /**
+     * Whether the allocation must start after an allocation of another job has ended. The job's own allocations that
+     * are shutting down are already reported as a wait.
+     */
     private boolean awaitsOtherJob(AllocationCursor row) {
         if (view.shuttingDownCount() == 0) {
             return false;
@@ -264,7 +267,10 @@ final class JobWaits {
                 && isWantedOn(last.nodeId());
     }
 
-    /** A service replaces an allocation that has completed, unless its group has enough without it. */
+    /**
+     * Whether the allocation is surplus. A service replaces a completed allocation unless its group has enough without
+     * it.
+     */
     private boolean isSurplus(Allocation last) {
         return job.spec().type() == JobType.SERVICE && last.status().client() == ClientStatus.COMPLETE;
     }
@@ -280,7 +286,7 @@ final class JobWaits {
                 && last.origin().deploymentId() == current.id();
     }
 
-    /** Null unless one is still to come. */
+    /** The allocation's follow-up evaluation; null if it has none, or the follow-up has ended. */
     private @Nullable Evaluation followUpOf(Allocation allocation) {
         long id = allocation.history().followUpEvalId();
         Evaluation followUp = id == 0 ? null : view.evaluation(id);
@@ -291,7 +297,7 @@ final class JobWaits {
         return new Name(row.group(), row.ordinal(), job.spec().type().isOnEveryNode() ? row.nodeId() : "");
     }
 
-    /** {@code untilMs} is log time; 0 = none. */
+    /** Adds a wait that lasts until log time {@code untilMs}; 0 = no known time. */
     private void add(ReasonCode reason, String group, int count, long untilMs) {
         long wallMs = untilMs == 0 ? 0 : view.timeline().wallMs(untilMs, view.index());
         Wait wait = Wait.ofCoded(reason.reason()).withGroup(group, count).withUntilMs(wallMs);

@@ -44,7 +44,10 @@ public final class KeptTimeLimits {
         return new Blockage(blockage.classes(), blockage.escaped(), missing, blockage.least());
     }
 
-    /** {@code failures} with the reason for the groups of the allocations that are {@code held} back; by name. */
+    /**
+     * {@code failures} by group name, with the kept time limit as a reason of each group that has a {@code held}
+     * allocation.
+     */
     static List<GroupFailure> noted(List<GroupFailure> failures, List<AllocationId> held, StateView view) {
         SortedMap<String, GroupFailure> byGroup = new TreeMap<>();
         failures.forEach(failure -> byGroup.put(failure.group(), failure));

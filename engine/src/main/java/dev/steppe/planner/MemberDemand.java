@@ -16,10 +16,10 @@ import java.util.Map;
 /**
  * Equal members of a gang that are to be placed, and the nodes that may take them. Never changed once it is read.
  *
- * @param need of one member
+ * @param need the amounts that one member needs
  * @param feasible the nodes that are feasible for a member
- * @param open those of them that no job ahead in the queue claims, and that are free or that preemption may free
- * @param free those of the open nodes on which a member fits now
+ * @param open the feasible nodes that no job ahead in the queue claims, and that are free or that preemption may free
+ * @param free the open nodes on which a member fits now
  */
 record MemberDemand(NodeAmounts need, int count, int perNodeMax, BitSet feasible, BitSet open, BitSet free) {
     /** One demand for each version of a group. Each costs a pass over the fleet. */
@@ -62,7 +62,7 @@ record MemberDemand(NodeAmounts need, int count, int perNodeMax, BitSet feasible
         return demand;
     }
 
-    /** What is granted to jobs behind the gang is open to it. */
+    /** Whether no claim keeps the gang off the node. Grants to jobs behind the gang do not. */
     private static boolean isOpen(int ordinal, GroupContext terms) {
         ClaimFilter claims = terms.claims();
         return claims == null || terms.claimOn(ordinal) == null || (claims.widen() && terms.claimOn(ordinal) == null);

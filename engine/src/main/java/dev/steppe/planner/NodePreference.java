@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class NodePreference {
     private NodePreference() {}
 
-    /** {@code stopped}: the allocation that the placement stops; null if none. */
+    /**
+     * The required, preferred and penalised nodes of a placement; {@code stopped} is the allocation that it stops, or
+     * null.
+     */
     static Wish.Where of(Placement wanted, @Nullable Allocation stopped, GroupContext now, StateView view) {
         if (!wanted.onlyNodeId().isEmpty()) {
             return Wish.Where.only(wanted.onlyNodeId());
@@ -42,8 +45,8 @@ final class NodePreference {
     }
 
     /**
-     * The target of an untracked move; else the node with the predecessor's data, if the group wants to keep the data
-     * and the job its datacenters and pool.
+     * The preferred node: the target of an untracked move, or else the node with the predecessor's data. The data
+     * counts only if the group wants to keep it, and the job's datacenters and pool are unchanged.
      */
     private static String preferred(Allocation previous, GroupContext now, StateView view) {
         StoredMove move =

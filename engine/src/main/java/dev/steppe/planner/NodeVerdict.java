@@ -26,7 +26,7 @@ public record NodeVerdict(
         reasons = List.copyOf(reasons);
     }
 
-    /** Of a node that no other job has claimed. */
+    /** The verdict of a node that no other job has claimed. */
     public NodeVerdict(
             String nodeId,
             Kind kind,

@@ -35,7 +35,9 @@ final class PartReduction {
     private final ProposedState proposal;
     private final GroupRequest.Rules rules;
     private final FeasibleNodeReader reader;
-    /** Of each task its cores, if any, and then of each device request the count or the thousandths. */
+    /**
+     * The requested sizes, task by task: its cores, if any, then the count or the thousandths of each device request.
+     */
     private final List<Integer> requested = new ArrayList<>();
 
     private final Map<List<Integer>, Copy> copies = new HashMap<>(); // by sizes; look-up only
@@ -64,7 +66,8 @@ final class PartReduction {
     /**
      * The remedy of the largest copy that gets its parts on the node and has a remedy; null if no copy does.
      *
-     * @param remedyOf gets a copy and what the node offers it; null if something else rules that out
+     * @param remedyOf maps a copy and the parts that the node offers it to a remedy, or to null if something else rules
+     *     the copy out
      */
     @Nullable
     Remedy largestOn(int ordinal, BiFunction<TaskGroup, Held, @Nullable Remedy> remedyOf) {
@@ -121,7 +124,7 @@ final class PartReduction {
         return new Copy(smaller, new GroupRequest(smaller, rules, reader));
     }
 
-    /** {@code keptCount}: of devices, or of thousandths if it requests a fraction. */
+    /** A copy of the request for {@code keptCount} devices, or for so many thousandths if it requests a fraction. */
     private static DeviceAsk resized(DeviceAsk device, int keptCount) {
         boolean isFraction = device.thousandths() > 0;
         return new DeviceAsk(

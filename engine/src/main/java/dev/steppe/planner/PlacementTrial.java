@@ -92,7 +92,7 @@ public final class PlacementTrial {
         return memo.of(work.version(), work.group(), proposal.view());
     }
 
-    /** Equal for work to which {@link #feasibilityOf} gives equal answers. */
+    /** The work's requirements, which are equal for work to which {@link #feasibilityOf} gives equal answers. */
     public FeasibilityMemo.Requirements requirementsOf(Work work) {
         return memo.requirements(work.version().spec(), work.group());
     }
@@ -166,7 +166,7 @@ public final class PlacementTrial {
         search.withdraw(provisional);
     }
 
-    /** Frees what a live allocation of the view has. */
+    /** Frees the resources of a live allocation of the view. */
     public void stop(Allocation live) {
         search.stop(live);
     }
@@ -176,7 +176,7 @@ public final class PlacementTrial {
         search.keep(live);
     }
 
-    /** What scorers are asked about for the work. */
+    /** The request that scorers get for the work. */
     public Wish wishOf(Work work) {
         return use(work).request(work.ordinal(), Wish.Where.ANYWHERE, false);
     }
@@ -190,7 +190,7 @@ public final class PlacementTrial {
         if (context == null
                 || !context.version().key().equals(work.version().key())
                 || !context.areOf(work.version(), work.group().name())) {
-            search.resume(); // It would otherwise report each change to the terms of all groups so far.
+            search.resume(); // Otherwise the search would report each change to the terms of all groups so far.
             if (contexts.size() == CONTEXTS_MAX) {
                 contexts.clear();
             }
@@ -221,8 +221,8 @@ public final class PlacementTrial {
     }
 
     /**
-     * Work that requires a topology goes only where its gang runs in the view, and so nowhere if it does not run. Null
-     * for other work.
+     * The domain to which work with a required topology is confined: where its gang runs in the view, and so none if
+     * the gang does not run. Null for other work.
      */
     public @Nullable Confinement confinementOf(Work work) {
         StateView view = proposal.view();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param waiting what the job waits for afterwards; NONE without failures
  * @param conclusion the status of the evaluation once the plan is committed in full: COMPLETE; BLOCKED if it was
  *     blocked before and some group still waits; FAILED if the trigger is not supported for the job's type
- * @param shortfall what the job waits with
+ * @param shortfall the allocations that were wanted and not placed
  */
 public record PlanAttempt(
         long snapshotIndex,
@@ -59,7 +59,7 @@ public record PlanAttempt(
                                 && plan.updates().isEmpty()));
     }
 
-    /** Whether nothing but the plan is to be said of the evaluation, which is then complete. */
+    /** Whether the plan completes the evaluation, with no failure or wait to record. */
     boolean isAllOfTheAnswer() {
         return !hasMore
                 && conclusion == Evaluation.Status.COMPLETE
@@ -67,17 +67,17 @@ public record PlanAttempt(
                 && waiting.equals(Waiting.NONE);
     }
 
-    /** The trigger is not supported for the job's type. */
+    /** The attempt for a trigger that is not supported for the job's type. */
     static PlanAttempt unknownTrigger(long snapshotIndex) {
         return new PlanAttempt(snapshotIndex, true, List.of(), Waiting.NONE, Evaluation.Status.FAILED);
     }
 
-    /** The outcome of the plans in flight must be known first. */
+    /** An attempt that must be repeated once the outcome of the plans in flight is known. */
     static PlanAttempt unsure(long snapshotIndex) {
         return new PlanAttempt(snapshotIndex, false, List.of(), Waiting.NONE, Evaluation.Status.PENDING);
     }
 
-    /** No changes. */
+    /** An attempt without changes. */
     static PlanAttempt nothing(long snapshotIndex) {
         return new PlanAttempt(snapshotIndex, true, List.of(), Waiting.NONE, Evaluation.Status.COMPLETE);
     }
@@ -87,7 +87,10 @@ public record PlanAttempt(
         return new EvaluationRun.Step.Conclude(conclusion, snapshotIndex, failures, waitingForAny(), shortfall);
     }
 
-    /** The attempt names the first full node; if others are full as well, free capacity on any of them helps. */
+    /**
+     * What the job waits for. The attempt names the first full node, which is dropped if others are full as well: free
+     * capacity on any of them helps.
+     */
     private Waiting waitingForAny() {
         if (waiting.nodeId().isEmpty()) {
             return waiting;
@@ -98,9 +101,9 @@ public record PlanAttempt(
     }
 
     /**
-     * Such a plan changes the grounds of its own decisions: the policies of allocations, the room for an update in
-     * place, the health of the deployment, whether an allocation or its replacement counts. The evaluation ends only
-     * with a pass that changes nothing.
+     * Whether the job must be planned again after this plan, because the plan changes the inputs of its own decisions.
+     * These are the policies of allocations, the room for an update in place, the health of the deployment, and whether
+     * an allocation or its replacement counts. The evaluation ends only with a pass that changes nothing.
      */
     static boolean isStepOfUpdate(JobVersion job, Plan plan, StateView view) {
         if (plan.isEmpty() || view.allocationCountOf(plan.job()) == 0) {

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * planner's search.
  */
 final class PlanDraft {
-    /** Columns begin no longer than this: an all-at-once plan has no limit, and may fail early. */
+    /** The largest initial capacity of the columns: an all-at-once plan has no row limit, and may fail early. */
     private static final int EXPECTED_MAX = 4_096;
 
     private final ProposedState proposal;
@@ -76,7 +76,10 @@ final class PlanDraft {
         /** What the plan may still take from its quota and the limits; the same object throughout a draft. */
         AccountBudget accounts();
 
-        /** False if a reservation counts on what the live allocation has of the accounts. Ask once for each. */
+        /**
+         * Whether the live allocation may pass its quota and limits on; false if a reservation counts on them. Call
+         * once for each allocation.
+         */
         boolean mayPassOn(Allocation own);
 
         /** The move whose successor the plan is to place; null if there is none. */
@@ -87,8 +90,10 @@ final class PlanDraft {
     }
 
     /**
-     * {@code isGuess}: plans are in flight that may be refused or free capacity, so an allocation that finds no node
-     * now may find one later.
+     * An empty draft.
+     *
+     * @param isGuess whether plans are in flight that may be refused or free capacity, so that an allocation that finds
+     *     no node now may find one later
      */
     PlanDraft(ProposedState proposal, PlacementSearch search, TermsSource source, PlanLimits limits, boolean isGuess) {
         this.proposal = proposal;
@@ -123,7 +128,7 @@ final class PlanDraft {
         return fitting(wanted, Integer.MAX_VALUE);
     }
 
-    /** The first rows, at most {@code countMax} and as many as have enough bytes left; reserves their bytes. */
+    /** The first rows that fit into the remaining bytes, at most {@code countMax}; reserves their bytes. */
     private <T> List<T> fitting(List<T> wanted, int countMax) {
         long roomFor = (limits.bytesMax() - sizeBytes) / PlanSize.ROW_BYTES;
         int count = (int) Math.max(0, Math.min(Math.min(wanted.size(), countMax), roomFor));
@@ -133,8 +138,8 @@ final class PlanDraft {
     }
 
     /**
-     * The most bytes that the allocations of the plan take in the log. Above the limit only if nothing was left to put
-     * off.
+     * An upper bound of the bytes that the plan's allocations take in the log. It exceeds the limit only if nothing
+     * could be deferred to the next plan.
      */
     long sizeBytes() {
         return sizeBytes;
@@ -143,13 +148,13 @@ final class PlanDraft {
     /**
      * Places the wanted allocations in at most {@code rowsLeft} rows; none if the stops did not fit into the plan.
      *
-     * @param version that of the plan
+     * @param version the job version of the plan
      */
     void place(List<Placement> wanted, long version, int rowsLeft) {
         int left = hasMore ? 0 : rowsLeft;
         long wantedCount = 0;
         for (int i = 0; i < wanted.size(); i++) {
-            // The rest of a group that has begun mostly gets a few freed slots.
+            // A partly placed group usually gets only a few freed slots, so it counts as one row.
             wantedCount += wanted.get(i).ordinal() == 0 ? wanted.get(i).count() : 1;
             keepsVerdicts |= !wanted.get(i).onlyNodeId().isEmpty(); // Its failure corrects the verdict of that node.
         }
@@ -175,7 +180,10 @@ final class PlanDraft {
         }
     }
 
-    /** After a sibling has failed, only a replacement is tried whose predecessor frees something that it can use. */
+    /**
+     * Whether the placement is not worth trying. After a sibling has failed, only a replacement is tried, and only if
+     * its predecessor frees something that it can use.
+     */
     private boolean isHopeless(Placement wanted) {
         if (!hasSiblingFailed(wanted)) {
             return false;
@@ -267,7 +275,10 @@ final class PlanDraft {
         return false;
     }
 
-    /** Spares a search of all nodes, on which a sibling has failed, unless the predecessor has freed enough. */
+    /**
+     * Whether the predecessor may have freed enough for its replacement. If not, that saves a search of all nodes,
+     * which has already failed for a sibling.
+     */
     private boolean mayFitInPlaceOf(Allocation stopped, Wish request, GroupContext now) {
         Wish.Where there = Wish.Where.only(stopped.nodeId());
         return freesOtherNodes(now)
@@ -663,7 +674,7 @@ final class PlanDraft {
         return hasMore;
     }
 
-    /** Null if the plan places nothing. */
+    /** The plan's placements; null if it places nothing. */
     @Nullable
     PlanPlacements placements() {
         return placements;

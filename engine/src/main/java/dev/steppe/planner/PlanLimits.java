@@ -7,6 +7,6 @@ package dev.steppe.planner;
  * @param bytesMax length in the log of all that concerns allocations, as in {@code PlanSize}
  */
 record PlanLimits(int rowsMax, long bytesMax) {
-    /** For a plan that must not be split. */
+    /** The limits of a plan that must not be split. */
     static final PlanLimits NONE = new PlanLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
 }

@@ -45,8 +45,8 @@ public final class Planner {
     private final @Nullable RecordCache records; // kept only for scorers, which may read every node for every plan
     private ConditionParser conditionParser = ConditionParser.NEWEST;
     private @Nullable PlacementSearch search; // created on demand
-    private @Nullable PreemptionSearch victimSearch; // of that search
-    private int nodeCountMax; // of all views so far
+    private @Nullable PreemptionSearch victimSearch; // the preemption part of that search
+    private int nodeCountMax; // the largest fleet in any view so far
     private long visitedBefore; // by earlier searches
     private long copiedBefore;
     private final PlansInFlight inFlight = new PlansInFlight();
@@ -54,10 +54,10 @@ public final class Planner {
     private final EndedAllocationsCache endedCache = new EndedAllocationsCache();
     private final UnsettledNodes.Cache waitingSystemJobs = new UnsettledNodes.Cache();
     private @Nullable ProposedState latest; // the state under the plan of the last attempt
-    private @Nullable PlanPlacements latestPlacements; // of that plan
+    private @Nullable PlanPlacements latestPlacements; // the placements of that plan
     private @Nullable ProposedState context; // the view plus all plans in flight, as known to the search
     private boolean latestExtends; // whether that plan raises time limits into what reservations leave
-    private boolean foundNothingToTake; // of the last attempt that was not sure
+    private boolean foundNothingToTake; // in the last attempt that was not sure
 
     /** A planner with the built-in score terms. */
     public Planner(PlannerConfig config) {
@@ -69,7 +69,7 @@ public final class Planner {
         this(config, scorers, PluginChecks.installed());
     }
 
-    /** The same with other checks than the installed ones. */
+    /** A planner with additional score terms, and with these checks in place of the installed checks. */
     public Planner(PlannerConfig config, List<Scorer> scorers, PluginChecks checks) {
         this.checks = checks;
         this.config = config;
@@ -88,7 +88,7 @@ public final class Planner {
         return config;
     }
 
-    /** Searches this shard first from now on. Another shard than before costs a pass over the nodes. */
+    /** Searches this shard first from now on. A change of the shard costs a pass over the nodes. */
     public void assign(Shard newShard) {
         if (!newShard.equals(shard)) {
             shard = newShard;
@@ -98,9 +98,9 @@ public final class Planner {
     }
 
     /**
-     * A planner like this one that refers to no job, allocation or earlier view, and takes over what this one knows of
-     * the nodes; not if a quarter of them are gone, as that memory is sized by the fleet. This planner must have no
-     * plans in flight, and is not used afterwards.
+     * A planner like this one that keeps the caches of nodes, but refers to no job, allocation or earlier view. If a
+     * quarter of the nodes are gone, the caches are dropped too, as they are sized by the fleet. This planner must have
+     * no plans in flight, and is not used afterwards.
      *
      * @param newest continues the views that this planner has seen
      */
@@ -169,12 +169,12 @@ public final class Planner {
         return beginsToCheckEachNode(result, view) ? attempt(evaluation, view) : result;
     }
 
-    /** The same for a job at {@code position} of the queue, which keeps off the nodes that jobs ahead of it claim. */
+    /** Plans for a job at {@code position} of the queue, which keeps off the nodes that jobs ahead of it claim. */
     public PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position) {
         return attempt(evaluation, view, claims, position, view.logTimeMs());
     }
 
-    /** The same at log time {@code nowMs}, which a view of a quiet region lags behind. */
+    /** Plans under the claims at log time {@code nowMs}, which a view of a quiet region lags behind. */
     PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position, long nowMs) {
         EvaluationPlanner single = new EvaluationPlanner(this, evaluation, proposalOn(view));
         single.at(nowMs);
@@ -190,7 +190,10 @@ public final class Planner {
         return new EvaluationPlanner(this, evaluation, new ProposedState(view)).wanted(job);
     }
 
-    /** A check that refuses a chosen node tells the nodes of a family apart, although it has not declared that. */
+    /**
+     * Switches to checking every node if a check refuses a chosen node, and returns whether it did. Such a check tells
+     * the nodes of a family apart, although it has not declared that.
+     */
     private boolean beginsToCheckEachNode(PlanAttempt attempt, StateView view) {
         Plan plan = attempt.plan();
         if (checks.isEmpty() || checksEachNode || plan == null || CheckedRows.passOnTheirNodes(plan, view, checks)) {
@@ -242,8 +245,8 @@ public final class Planner {
     }
 
     /**
-     * After an attempt that was not sure: whether no capacity in its view is of use to the job, neither alone nor
-     * together with what victims or stops in flight would free.
+     * Whether the last attempt that was not sure found no capacity of use to the job in its view, even together with
+     * what victims or stops in flight would free.
      */
     boolean foundNothingToTake() {
         return foundNothingToTake;
@@ -269,7 +272,10 @@ public final class Planner {
         return proposal;
     }
 
-    /** Rarely true; the old search has cached parsed constraints. */
+    /**
+     * Switches to the view's condition parser, and returns whether that is a change, which is rare. A change discards
+     * the search, since it has cached parsed constraints.
+     */
     private boolean changesParser(StateView view) {
         ConditionParser before = conditionParser;
         conditionParser = ConditionParser.in(view::follows);
@@ -302,7 +308,9 @@ public final class Planner {
         return new EvaluationPlanner(this, evaluation, proposalOn(view)).explanation();
     }
 
-    /** The same as if {@code submitted} were the current version of the job, at {@code position} of the queue. */
+    /**
+     * Explains the plan as if {@code submitted} were the current version of the job, at {@code position} of the queue.
+     */
     public Explanation explain(
             Evaluation evaluation, StateView view, JobVersion submitted, Claims claims, QueuePosition position) {
         EvaluationPlanner single = new EvaluationPlanner(this, evaluation, proposalOn(view));
@@ -320,7 +328,7 @@ public final class Planner {
         return search();
     }
 
-    /** The current attempt has looked at so many nodes without the search. */
+    /** Adds nodes that the current attempt has visited outside the search to the count of visits. */
     void countVisits(long count) {
         visitedBefore += count;
     }

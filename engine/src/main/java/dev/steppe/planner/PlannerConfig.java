@@ -16,7 +16,10 @@ import dev.steppe.rank.Shard;
  *     always uses all of them, each with its configured shard
  */
 public record PlannerConfig(Shard shard, int rowsMax, int bytesMax, int conditionSetsMax, int backlogMs) {
-    /** Longer than most pauses of the garbage collector, and than a burst of some hundred ordinary jobs takes. */
+    /**
+     * The default backlog time: longer than most pauses of the garbage collector, and than a burst of some hundred
+     * ordinary jobs takes.
+     */
     private static final int BACKLOG_MS = 50;
 
     /** Searches the whole fleet; plans have at most 4,096 rows of any length. */
@@ -33,12 +36,12 @@ public record PlannerConfig(Shard shard, int rowsMax, int bytesMax, int conditio
         }
     }
 
-    /** With further planners only for a backlog. */
+    /** A configuration that uses further planners only for a backlog. */
     public PlannerConfig(Shard shard, int rowsMax, int bytesMax, int conditionSetsMax) {
         this(shard, rowsMax, bytesMax, conditionSetsMax, BACKLOG_MS);
     }
 
-    /** Plans of any length. */
+    /** A configuration for plans of any length in bytes. */
     public PlannerConfig(Shard shard, int rowsMax, int conditionSetsMax) {
         this(shard, rowsMax, Integer.MAX_VALUE, conditionSetsMax);
     }

@@ -27,7 +27,7 @@ final class PlansInFlight {
     private int rowCount;
     /** The last view in which the plans were looked for. */
     private @Nullable StateView settledView;
-    /** Whether the entry of a plan has become known since. */
+    /** Whether the log index of a plan has become known since {@link #settledView} was checked. */
     private boolean hasNewEntry;
 
     /** A submitted plan and the allocations that it places, which may be none. */
@@ -78,7 +78,7 @@ final class PlansInFlight {
     }
 
     /** Removes the plans that {@code view} settles; returns whether there were any. */
-    @SuppressWarnings("ReferenceEquality") // Another object only costs another look.
+    @SuppressWarnings("ReferenceEquality") // An equal view in another object only costs another check.
     boolean settle(StateView view) {
         boolean isNewView = view != settledView;
         if (!isNewView && !hasNewEntry) {

@@ -15,9 +15,9 @@ import java.util.SortedMap;
  * @param nodeId a node that would accept the allocation then
  * @param less the amounts by which to reduce the request; may be all 0
  * @param conditions the constraints to remove together, as written in the job; may be empty
- * @param lessNamed the same as {@code less} for named amounts
- * @param lessLimits the same for the limits of the region
- * @param lessParts the same for reserved cores and devices
+ * @param lessNamed the reduction of named amounts
+ * @param lessLimits the reduction of what the request takes from the limits of the region
+ * @param lessParts the reduction of reserved cores and devices
  * @param quota the quota that the request exceeds now; empty if there is none
  */
 public record Remedy(
@@ -28,17 +28,17 @@ public record Remedy(
         NamedAmounts lessLimits,
         Parts lessParts,
         String quota) {
-    /** {@code deviceThousandths}: by the name with which they are requested. */
+    /** Reserved cores and devices; {@code deviceThousandths} is keyed by the name with which a device is requested. */
     public record Parts(int coreCount, SortedMap<String, Long> deviceThousandths) {
         public static final Parts NONE = new Parts(0, Collections.emptySortedMap());
     }
 
-    /** For a request that no quota or limit refuses. */
+    /** A remedy for a request that no quota or limit refuses. */
     public Remedy(String nodeId, Resources less, List<String> conditions, NamedAmounts lessNamed) {
         this(nodeId, less, conditions, lessNamed, NamedAmounts.NONE, Parts.NONE, "");
     }
 
-    /** Without a change of named amounts. */
+    /** A remedy that changes no named amounts. */
     public Remedy(String nodeId, Resources less, List<String> conditions) {
         this(nodeId, less, conditions, NamedAmounts.NONE);
     }

@@ -109,7 +109,7 @@ final class RemedySearch {
         return remedy != null && remedy.reduces() ? remedy : null;
     }
 
-    /** For the group, or for a copy of it with fewer parts, to which the node offers {@code held}. */
+    /** The reduction for the group, or for a copy of it with fewer parts, to which the node offers {@code held}. */
     private @Nullable Remedy reductionOf(TaskGroup smaller, Held held, int ordinal, List<String> conditions) {
         Node node = proposal.view().nodeAt(ordinal).node();
         Resources need = GroupResources.of(smaller).on(node);

@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  * What an attempt wanted to place and could not: the queue's only knowledge of what a job waits for. It stays in the
  * leader's memory; a new leader has to {@link #recover} it.
  *
- * @param groups empty if the planner gave no account, because it threw or lost its races
+ * @param groups empty if the planner reported nothing, because it threw or lost its races
  * @param replaces whether an allocation may use what a running allocation of the job frees
  * @param lacksQuota whether the quota was in the way
  * @param heldBack the allocations that keep their time limit; see {@link TimeExtensions}
- * @param isTail whether all that waits are the last names of one group, and none of them replaces an allocation
+ * @param isTail whether only the last names of one group wait, and none of them replaces an allocation
  */
 public record Shortfall(
         List<Group> groups, boolean replaces, boolean lacksQuota, List<AllocationId> heldBack, boolean isTail) {
-    /** No account. */
+    /** The planner reported no unplaced allocations. */
     public static final Shortfall NONE = new Shortfall(List.of(), false, false);
 
     /** Takes ordered copies. */
@@ -46,7 +46,7 @@ public record Shortfall(
         heldBack = List.copyOf(heldBack);
     }
 
-    /** Without allocations that keep their time limit. */
+    /** A shortfall in which no allocation keeps its time limit. */
     public Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota) {
         this(groups, replaces, lacksQuota, List.of(), false);
     }
@@ -58,7 +58,7 @@ public record Shortfall(
     /** {@code count} allocations of the group, in this version of the job, have no node. */
     public record Group(JobVersion version, TaskGroup group, int count) {}
 
-    /** What the job of a blocked evaluation would wait with if no node had room. Searches no node. */
+    /** The shortfall that the job of a blocked evaluation would have if no node had room. Searches no node. */
     public static Shortfall recover(Evaluation blocked, JobVersion job, StateView view, PluginChecks checks) {
         List<Placement> wanted = List.of();
         if (!job.spec().type().isOnEveryNode() && !job.stopped()) {
@@ -77,7 +77,10 @@ public record Shortfall(
         return NextNames.waitingCount(view, evaluation, failure);
     }
 
-    /** The nodes that are not ruled out at a glance: by a pin, or because they have the group of a system job. */
+    /**
+     * The nodes that a quick check does not rule out. It rules out nodes other than those to which the job is pinned,
+     * and nodes that already have the group of a system job.
+     */
     public static BitSet openNodes(
             JobVersion job,
             TaskGroup group,
@@ -149,7 +152,10 @@ public record Shortfall(
         return new Shortfall(left, replaces, lacksQuota, List.of(), left.size() == 1 && isTail(left.get(0), wanted));
     }
 
-    /** A planner places in order, so the last placement is the last to get its nodes. */
+    /**
+     * Whether the unplaced allocations are the last names of their group, and replace nothing. A planner places in
+     * order, so the last placement is the last to get its nodes.
+     */
     private static boolean isTail(Group left, List<Placement> wanted) {
         Placement last = wanted.get(wanted.size() - 1);
         return last.previous() == null
@@ -158,7 +164,7 @@ public record Shortfall(
                 && last.ordinal() + last.count() == left.group.count();
     }
 
-    /** An allocation that has failed is stopped for its replacement too. */
+    /** Whether the stop ends a live allocation. A replacement also stops a failed predecessor, which frees nothing. */
     private static boolean freesAnything(Plan.@Nullable Stop stop, StateView view) {
         AllocationCursor row = stop == null ? null : view.cursorAt(stop.id());
         return row != null && !row.isTerminal();

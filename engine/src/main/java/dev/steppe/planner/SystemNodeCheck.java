@@ -22,7 +22,7 @@ final class SystemNodeCheck implements NodeCheck {
     private final PlanDraft.TermsSource source;
     private final Map<String, GroupContext> byGroup = new HashMap<>(); // never iterated
 
-    /** {@code job}: null if it was purged; then there are no queries. */
+    /** A check for {@code job}, which is null if it was purged; then there are no queries. */
     SystemNodeCheck(
             ProposedState proposal, PlacementSearch search, @Nullable JobVersion job, PlanDraft.TermsSource source) {
         this.proposal = proposal;

@@ -46,7 +46,10 @@ public final class TimeExtensions {
     /** The end of an allocation without a time limit. */
     private static final long NO_END = Long.MAX_VALUE;
 
-    /** Work that backfills is placed a little after the time that its planner has assumed, and so ends later. */
+    /**
+     * The tolerance for late ends. Backfilled work is placed a little later than its planner assumed, and so ends
+     * later.
+     */
     private static final long LATE_MS = 60_000;
 
     private final Claims claims;
@@ -57,7 +60,7 @@ public final class TimeExtensions {
     private Charge extended = Charge.NONE;
     private boolean hasMetReservation;
 
-    /** For the current version {@code job}, which is at {@code position}. */
+    /** A check for {@code job}, the current version, which is at {@code position} of the queue. */
     public TimeExtensions(Claims claims, JobVersion job, QueuePosition position, StateView view) {
         this.claims = claims;
         this.job = job;
@@ -87,7 +90,7 @@ public final class TimeExtensions {
         return endMs(live, view.jobVersion(live.job(), origin.jobCreateIndex(), origin.jobVersion()), view);
     }
 
-    /** The same if it ran {@code version}. */
+    /** Log time at which the allocation would be expected to end if it ran {@code version}. */
     static long endMs(AllocationCursor live, @Nullable JobVersion version, StateView view) {
         TaskGroup group =
                 version == null ? null : version.spec().group(live.group()).orElse(null);
@@ -96,8 +99,8 @@ public final class TimeExtensions {
     }
 
     /**
-     * Of these allocations, the live ones that must not be updated in place now, because their limit would rise. The
-     * members of a gang get a higher limit all together.
+     * The live allocations among {@code ids} that must not be updated in place now, because their time limit would
+     * rise. The members of a gang get a higher limit all together.
      */
     public List<AllocationId> heldBack(List<AllocationId> ids) {
         List<AllocationId> raised = new ArrayList<>();
@@ -115,7 +118,10 @@ public final class TimeExtensions {
         return isGang && !held.isEmpty() ? raised : held;
     }
 
-    /** The queue also asks about the allocations of a group that the newest version has dropped. */
+    /**
+     * Whether the current version raises the allocation's time limit. The queue also passes allocations of a group that
+     * this version has dropped.
+     */
     private boolean isRaised(AllocationCursor live) {
         return !live.isTerminal()
                 && job.spec().group(live.group()).isPresent()
@@ -154,7 +160,10 @@ public final class TimeExtensions {
     /** The job has {@code had} of a node until {@code oldEndMs}, and wants {@code need} until {@code newEndMs}. */
     record Stay(int ordinal, NodeAmounts had, long oldEndMs, NodeAmounts need, long newEndMs) {}
 
-    /** {@code free}: what the node has left beside what the job had. */
+    /**
+     * Whether the stay delays no reservation on its node; {@code free} is the node's free room, without what the job
+     * had.
+     */
     boolean admitsOnNode(Stay stay, NodeAmounts free, NodeClaim claim) {
         Predicate<Precedence> binds = Promise.binding(claim.reservations(), job.key(), position);
         if (NodeClaim.spare(free, claim.reservations(), binds, stay.newEndMs()).covers(stay.need())) {
@@ -239,7 +248,7 @@ public final class TimeExtensions {
         return claim.need().equals(Usage.NONE);
     }
 
-    /** The need of that reservation includes the grant. */
+    /** Whether the job of the grant also has a reservation, whose need then includes the grant. */
     private static boolean hasReservation(QuotaClaim grant, List<QuotaClaim> claims) {
         JobKey holder = grant.precedence().job();
         return claims.stream()

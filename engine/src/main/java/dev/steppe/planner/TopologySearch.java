@@ -53,12 +53,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopologySearch {
     /**
-     * So many domains are tried from the smallest upwards, and then as many from the largest downwards. Whatever keeps
-     * the gang out of all these, such as its quota, hardly spares the others.
+     * The number of domains that are tried from the smallest upwards, and then from the largest downwards. An obstacle
+     * in all of these, such as the gang's quota, very likely applies to the other domains too.
      */
     private static final int TRIALS_MAX = 16;
 
-    /** Trials with victims are costly, and estimates seldom misjudge more domains than these. */
+    /**
+     * The number of domains whose exact losses are compared. Trials with victims are costly, and estimates seldom
+     * misjudge more domains.
+     */
     private static final int COMPARED_MAX = 8;
 
     private static final SchedulerConfig.Preemption NO_PREEMPTION =
@@ -99,7 +102,7 @@ final class TopologySearch {
         live = new MemberValues(job, view, id -> false);
     }
 
-    /** Null unless the job has a topology. */
+    /** A search for the job; null unless the job has a topology. */
     static @Nullable TopologySearch of(JobVersion job, StateView view, FeasibilityMemo memo) {
         Topology topology = Domains.topologyOf(job.spec(), view);
         return topology.isNone() ? null : new TopologySearch(job, topology, view, memo);
@@ -116,7 +119,10 @@ final class TopologySearch {
         return confinement == null ? memo.of(version, group, view) : memo.of(version.spec(), group, view, confinement);
     }
 
-    /** The same for the configuration: where the gang fits without victims, no order of its groups may evict. */
+    /**
+     * The configuration for the current trial or the plan. Where the gang fits without victims, no order of its groups
+     * may evict.
+     */
     SchedulerConfig config(SchedulerConfig ofPool) {
         return mayEvict
                 ? ofPool
@@ -181,7 +187,7 @@ final class TopologySearch {
                 .allMatch(each -> PlacementConstraints.keepHostsDistinct(
                         each.version().spec().constraints()));
         MemberDemand all = groups.size() == 1 ? groups.get(0) : MemberDemand.together(groups, isOnePerNode);
-        // Concurrent planners would all take the same one of equal domains.
+        // Without this offset, concurrent planners would all choose the same domain among equals.
         long firstOrdinal = (long) view.nodeCount() * tools.shard.position() / tools.shard.shardCount();
         return new DomainRoom(domains, groups, all, (int) firstOrdinal, tools.search, proposal);
     }

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes on which a system job may have something to do. A node is settled if it is ready and runs all of the
  * current version, and nothing has happened to either since the placement. The first view costs a pass over the job's
- * rows, and a later view of the same history what has changed. Keeps a bit for each node and row. Owned by one thread.
+ * rows, and a later view of the same history only a pass over the changes. Keeps a bit for each node and row. Owned by
+ * one thread.
  */
 public final class UnsettledNodes {
-    /** Reading the allocations of one node costs about as much as so many nodes do in a pass over the job. */
+    /** Reading the allocations of one node costs about as much as this number of nodes in a pass over the job. */
     private static final int NODES_PER_CHANGE = 8;
 
     private final AllocationWatch watch;
@@ -40,7 +41,7 @@ public final class UnsettledNodes {
 
         private final Map<JobKey, UnsettledNodes> byJob = new HashMap<>(); // look-up only
 
-        /** Has seen no view. */
+        /** An empty cache. */
         public Cache() {}
 
         UnsettledNodes of(JobKey job) {
@@ -157,7 +158,7 @@ public final class UnsettledNodes {
         }
     }
 
-    /** The settled rows of a node with {@code row}; negative once a row is not settled. */
+    /** Adds {@code row} to the count of a node's settled rows; the count is negative once a row is not settled. */
     private static int counted(int count, AllocationCursor row, NodeRow node, JobVersion job) {
         boolean isSettled = node.isReady()
                 && node.specIndex() < row.createIndex()

@@ -66,7 +66,7 @@ final class DrainPlanner {
     private final DrainRoom room;
     private final Map<AllocationId, Attempts> attempts = new HashMap<>(); // its order has no effect
 
-    /** What was tried for one allocation. */
+    /** The state of the attempts to move one allocation. */
     private static final class Attempts {
         private long notBeforeMs;
         private long endedPosition = -1;
@@ -159,7 +159,10 @@ final class DrainPlanner {
                     && MoveRules.obstacleOfBegun(view, row, item.move()) == null;
         }
 
-        /** The replicas that are down go first, and then the oldest. */
+        /**
+         * Secures places for the job's leaving replicas, within its budget. Replicas that are down go first, then the
+         * oldest.
+         */
         void visit(JobKey key, SortedSet<AllocationId> ids) {
             JobVersion job = view.job(key);
             if (job == null) {
@@ -219,7 +222,11 @@ final class DrainPlanner {
             tried.notBeforeMs = nowMs + tried.pauseMs;
         }
 
-        /** Returns whether the allocation gets a new move. {@code waiting}: its move, which waits for its target. */
+        /**
+         * Chooses a target, and returns whether the allocation gets a new move.
+         *
+         * @param waiting the allocation's move that waits for its target; null if there is none
+         */
         private boolean choose(Allocation row, @Nullable StoredMove waiting, Attempts tried) {
             PlacementTrial own = trial();
             Work work = Work.of(row, view);
@@ -252,7 +259,9 @@ final class DrainPlanner {
             return false;
         }
 
-        /** Whether a successor has failed on the node, and nothing speaks for the node since. */
+        /**
+         * Whether a successor has failed on the node, and no later success there has excused the failure for this job.
+         */
         private boolean isSuspect(int node, JobKey job) {
             return FailedSuccessors.on(view, idOf(node)).failures().stream()
                     .anyMatch(failure -> failure.kind() != FailedSuccessors.Kind.EXCUSED
@@ -281,7 +290,10 @@ final class DrainPlanner {
             }
         }
 
-        /** Names the node that comes closest: one that is failing, else one that lacks only room, else any. */
+        /**
+         * Why no node takes the allocation. The reason names the node that comes closest: a failing node, else a node
+         * that lacks only room, else any node.
+         */
         private CodedReason whyNoPlace(Allocation row, Work work, PlacementTrial own) {
             CodedReason closest = null;
             boolean lacksOnlyRoom = false;
@@ -391,7 +403,7 @@ final class DrainPlanner {
         }
     }
 
-    /** Whether the row only says why its allocation has no target. */
+    /** Whether the stored move has no target, and only records the reason for that. */
     private static boolean isBlocked(StoredMove move) {
         return move.toNodeId().isEmpty();
     }

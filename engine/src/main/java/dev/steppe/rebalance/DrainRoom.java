@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DrainRoom {
     private static final int WANTED_MAX = 32;
-    /** The pause after a search doubles up to the second time while searches find nothing. */
+    /** The first pause after a search. It doubles up to {@link #PAUSE_MAX_MS} while searches find nothing. */
     private static final long PAUSE_MIN_MS = 10_000;
 
     private static final long PAUSE_MAX_MS = 300_000;
@@ -42,7 +42,10 @@ final class DrainRoom {
     private DrainSearch.Result found = DrainSearch.Result.NO_ROOM;
     private long pauseMs = PAUSE_MIN_MS;
     private long nextSearchMs;
-    /** Where the next search begins among the allocations, so that hopeless ones keep no other from its turn. */
+    /**
+     * The position among the allocations at which the next search begins, so that hopeless allocations do not starve
+     * the others.
+     */
     private int offset;
 
     DrainRoom(PluginChecks checks, List<Scorer> scorers, DrainSearch.Runner runner) {
@@ -69,8 +72,8 @@ final class DrainRoom {
     /**
      * Begins a search.
      *
-     * @param placeless movable allocations that no node takes, those of one job together
-     * @param isClaimed accepts the ordinals of the nodes that take nothing
+     * @param placeless movable allocations that no node takes, grouped by job
+     * @param isClaimed accepts the ordinals of the nodes that must not be targets
      */
     void search(StateView view, List<Allocation> placeless, IntPredicate isClaimed, long nowMs) {
         offset = offset < placeless.size() ? offset : 0;
@@ -115,9 +118,9 @@ final class DrainRoom {
     }
 
     /**
-     * Removes the result of the last search, and returns the part that is still valid and of use: the moves of others
-     * in their order, and then those of the allocations that get room by them. Reads only the nodes and jobs of these
-     * moves, and throws what a plugin throws.
+     * Removes the result of the last search, and returns the part that is still valid and of use: the moves of other
+     * services in their order, and then the moves of the allocations that get room by them. Reads only the nodes and
+     * jobs of these moves, and throws what a plugin throws.
      *
      * @param waiting the allocations whose turn has come, and which have no target
      */
@@ -181,7 +184,7 @@ final class DrainRoom {
 
         private boolean moves(Allocation row, NodeRow target) {
             if (awaitsBatchWork) {
-                // Other work may have followed that of the search, and the move would wait for it as well.
+                // More batch work may have started since the search, and the move would wait for it as well.
                 for (Allocation ending : EndingWork.on(
                                 view, target.node().id(), row.slot().job())
                         .all()) {

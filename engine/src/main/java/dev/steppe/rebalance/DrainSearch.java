@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DrainSearch {
     private static final int MOVES_MAX = 128;
-    /** A million steps, where a plan that an operator requests has 30. */
+    /** The effort of a search: a million steps, where a plan that an operator requests has 30 million. */
     private static final FleetSearch.Defaults EFFORT = new FleetSearch.Defaults(0, 1);
 
     private final StateView view;
@@ -57,7 +57,7 @@ public final class DrainSearch {
         public static final Result NO_ROOM = new Result(List.of(), List.of(), false);
     }
 
-    /** {@code wanted} is not empty, and has the allocations of one job together. No node that is claimed takes any. */
+    /** A search for {@code wanted}, which is not empty and is grouped by job. No claimed node becomes a target. */
     DrainSearch(
             StateView view, List<Allocation> wanted, BitSet claimedNodes, PluginChecks checks, List<Scorer> scorers) {
         this.view = view;

@@ -24,12 +24,12 @@ final class EndingWork {
 
     private final List<Ending> endings = new ArrayList<>();
 
-    /** {@code leftMs} is the time until its limit, or {@link #NO_END}. */
+    /** A batch allocation; {@code leftMs} is the time until its limit, or {@link #NO_END}. */
     private record Ending(Allocation row, long leftMs) {}
 
     private EndingWork() {}
 
-    /** On all nodes, without the allocations of the job {@code roomFor}. */
+    /** The batch work on all nodes, without the allocations of the job {@code roomFor}. */
     static EndingWork of(StateView view, JobKey roomFor) {
         EndingWork work = new EndingWork();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
@@ -38,7 +38,7 @@ final class EndingWork {
         return work;
     }
 
-    /** The same on one node. */
+    /** The batch work on one node, without the allocations of the job {@code roomFor}. */
     static EndingWork on(StateView view, String nodeId, JobKey roomFor) {
         EndingWork work = new EndingWork();
         NodeRow node = view.node(nodeId);

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * anew. Time is log time. Owned by the leader agent.
  */
 public final class KeptRoomWatcher {
-    /** Also the time after which a deletion that no view shows is repeated. */
+    /** The interval between checks, and so the time after which a deletion that no view shows is repeated. */
     private static final long POLL_MS = 1_000;
 
     private long nextMs;

@@ -119,7 +119,7 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
     /**
      * The command that queues the moves.
      *
-     * @param outages those of the moves that may leave a group without a serving allocation
+     * @param outages the moves that may leave a group without a serving allocation
      * @param roomFor the job that gets the room which they free; null if none
      * @throws IllegalArgumentException if an allocation is not where its move begins, or cannot move
      */
@@ -159,7 +159,8 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
      * The command that must precede {@link #queue} if the moves that wait have stalled: it gives them up. Null if none
      * waits, or if one of them will get its turn, so that the new request is refused.
      *
-     * @param roomFor of the new request. A repeated request must not undo the room that the first one is collecting.
+     * @param roomFor the job for which the new request makes room. A repeated request must not undo the room that the
+     *     first one is collecting.
      */
     public static @Nullable Command skipStalled(StateView view, @Nullable JobKey roomFor) {
         Map<AllocationId, MoveStatus> all = MoveReport.of(view);

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * reservation.
  */
 public final class MoveRunner {
-    /** So many failures in a row halt the moves to a node. Fewer may well be the fault of their jobs. */
+    /** The number of failures in a row that halts the moves to a node. Fewer may well be the fault of their jobs. */
     static final int FAILURES_MAX = 3;
     /** Room is held for so long without progress: twice the default time in which a successor must be healthy. */
     static final long HOLD_MS = 600_000;
@@ -68,7 +68,10 @@ public final class MoveRunner {
     private static final long REPEAT_MS = 1_000;
     /** Bounds the work of a duty cycle for new moves and the sweep, and the moves of one entry. */
     private static final int DUE_MAX = 1_024;
-    /** The same by the allocations of their jobs, which the leader reads, and then apply for each move that begins. */
+    /**
+     * Bounds the same work by the number of allocations of the moves' jobs. The leader reads these allocations, and
+     * apply reads them again for each move that begins.
+     */
     private static final int READS_MAX = 1 << 17;
     /** Bounds the work for a change of one job or node; the sweep reaches the rest of its line. */
     private static final int RESUMED_MAX = 64;
@@ -83,14 +86,20 @@ public final class MoveRunner {
     private final OpenMoves moves = new OpenMoves();
     private final DrainPlanner drains;
     private final NavigableSet<Item> due = OpenMoves.newSet();
-    /** The line of the moves that could start first once other moves have given back their part of an account. */
+    /**
+     * The line of the moves that could start their successors first once other moves have released their part of an
+     * account.
+     */
     private final NavigableSet<Item> forAccounts = OpenMoves.newSet();
 
-    /** The moves whose begin may still be committed. They are decided again before others can take their places. */
+    /**
+     * The moves whose proposed begin no view shows yet, but may still be committed. They are decided again before other
+     * moves can take their places.
+     */
     private final NavigableSet<Item> late = OpenMoves.newSet();
 
     private final Set<Party> changed = new LinkedHashSet<>();
-    /** When each move was changed that no view shows yet, the earliest first. */
+    /** The time of each move's proposed change that no view shows yet, the earliest first. */
     private final Map<Item, Long> proposedMs = new LinkedHashMap<>();
 
     private boolean isTracking;
@@ -98,7 +107,10 @@ public final class MoveRunner {
     private long sweepMs;
     private long examinedCount;
 
-    /** Checks and scorers are those of the planners; {@code reservations} are those of waiting jobs, by node id. */
+    /**
+     * A runner with the planners' checks and scorers; {@code reservations} gives the reservations of waiting jobs by
+     * node id.
+     */
     public MoveRunner(
             PluginChecks checks,
             List<Scorer> scorers,
@@ -107,7 +119,7 @@ public final class MoveRunner {
         this(checks, scorers, reservations, searches, READS_MAX);
     }
 
-    /** The same with another bound than {@link #READS_MAX}. */
+    /** A runner with another bound than {@link #READS_MAX}. */
     MoveRunner(
             PluginChecks checks,
             List<Scorer> scorers,
@@ -120,7 +132,7 @@ public final class MoveRunner {
         drains = new DrainPlanner(checks, scorers, moves, reservations, searches);
     }
 
-    /** This server leads, or has missed views. */
+    /** Reads the stored moves anew, when this server has become the leader or has missed views. */
     public void start(StateView view) {
         stop();
         isTracking = view.follows(ApplyRule.MOVES_SECURE_SUCCESSORS);
@@ -191,8 +203,9 @@ public final class MoveRunner {
     }
 
     /**
-     * Whether the view has a change of the move from before the proposal that begins or skips it. Apply also begins a
-     * request that has replaced the move meanwhile, if it has the same target.
+     * Whether the runner's copy of the move is ahead of the view, whose change dates from before the proposal that
+     * begins or skips the move. Apply also begins a request that has replaced the move meanwhile, if it has the same
+     * target.
      */
     private boolean isAhead(Item item, StateView view) {
         StoredMove stored = proposedMs.containsKey(item) ? StoredMove.of(view, item.id) : null;
@@ -230,7 +243,7 @@ public final class MoveRunner {
         }
     }
 
-    /** Returns whether the job has moves. */
+    /** Notes a change of the job, and returns whether the job has moves. */
     private boolean onJob(JobKey key) {
         mayKeptRoomBeUsed |= !moves.keeping.isEmpty()
                 && key.equals(moves.keeping.last().move().terms().roomFor());
@@ -372,7 +385,7 @@ public final class MoveRunner {
             resume(party.forTurn, 1);
         }
 
-        /** Examines the first moves of the line, until so many have stayed in it. */
+        /** Examines the first moves of the line, until {@code stayingMax} of them have had to stay in it. */
         private void resume(NavigableSet<Item> line, int stayingMax) {
             Item item = line.isEmpty() ? null : line.first();
             for (int count = 0, stayingCount = 0;
@@ -380,7 +393,7 @@ public final class MoveRunner {
                     count++) {
                 examine(item);
                 stayingCount += line.contains(item) ? 1 : 0;
-                count -= item.move().phase().isOver() ? 1 : 0; // That happens once to each move.
+                count -= item.move().phase().isOver() ? 1 : 0; // A move ends only once, so that is not counted.
                 item = line.higher(item);
             }
         }
@@ -426,7 +439,7 @@ public final class MoveRunner {
                 waitFor(item, delayed, false, List.of(item.target.forRoom));
             } else if (item.job.underWay.stream().anyMatch(Item::isToArrive)
                     || budgetOf(job).refusalOf(row, item.move()) != null) {
-                // What its job lacks may be the very room that it holds.
+                // The move holds no room while its job is blocked, since the job may need that very room.
                 waitFor(item, NO_REASON, view.blockedEvaluationOf(job.key()) == null, List.of(item.job.forTurn));
             } else if (!item.move().terms().isOfDrain() && item.target.arrivingCount >= StoredMove.PER_TARGET_MAX) {
                 waitFor(item, NO_REASON, true, List.of(item.target.forTurn));
@@ -469,7 +482,10 @@ public final class MoveRunner {
             }
         }
 
-        /** Whether another move has a part of the quota or a limit, by its pair or by an allocation that still ends. */
+        /**
+         * Whether the quota or a limit may have more room soon, because another move uses a part of it: through a
+         * successor beside its predecessor, or through an allocation that is shutting down.
+         */
         private boolean mayAccountsGrow(Allocation row) {
             String quota = view.quotaOf(row.slot().job().namespace());
             for (Item other : moves.underWay) {
@@ -492,7 +508,10 @@ public final class MoveRunner {
                                     && !ending.status().overdue());
         }
 
-        /** A planner that cannot place the successor concludes the evaluation as if there were no move. */
+        /**
+         * Examines a move whose successor is still to be placed. A planner that cannot place the successor concludes
+         * the evaluation as if there were no move.
+         */
         private void examinePlacing(Item item, Allocation row) {
             CodedReason obstacle = MoveRules.obstacleOfBegun(view, row, item.move());
             boolean isForced = item.move().terms().isForced();
@@ -527,14 +546,20 @@ public final class MoveRunner {
                     && (MoveRules.allowsOutage(view, row, item.move()) || budget.hasServingSibling(row));
         }
 
-        /** The planner may then have found a replica lacking that serves by now. */
+        /**
+         * Whether a live allocation of the job has changed since the move began. If so, the planner may have counted a
+         * replica as lacking that serves by now.
+         */
         private boolean hasJobChangedSinceBegin(Item item) {
             long beginIndex = Objects.requireNonNull(StoredMove.TABLE.stored(view, item.id))
                     .modifyIndex();
             return view.cursorOfJob(item.job.key).hasLive(row -> row.modifyIndex() > beginIndex);
         }
 
-        /** Below level 5, apply ends a move by itself, unless it is late. */
+        /**
+         * Whether the leader decides when a move ends. Below level 5, apply ends a move by itself, unless the move is
+         * late.
+         */
         private boolean decides() {
             return view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
         }
@@ -592,7 +617,10 @@ public final class MoveRunner {
             });
         }
 
-        /** {@code reason} is none if every server can derive it. */
+        /**
+         * Puts the move into these lines, or skips it if it has stalled; {@code reason} is none if every server can
+         * derive it.
+         */
         private void waitFor(Item item, CodedReason reason, boolean wantsRoom, List<NavigableSet<Item>> lines) {
             if (item.hasStalled(reason, nowMs)) {
                 skip(item, ReasonCode.MOVE_STALLED.with(reason.isNone() ? refusalOfBudget(item) : reason));
@@ -643,8 +671,8 @@ public final class MoveRunner {
         }
 
         /**
-         * Later decisions count on {@code proposed} until a view shows the row. A move that is under way keeps its
-         * place until then, since apply may find that it has gone on.
+         * Proposes a step of the move. Later decisions count on {@code proposed} until a view shows the row. A move
+         * that is under way keeps its place until then, since apply may find that it has gone on.
          */
         private void propose(Step step, Item item, CodedReason reason, StoredMove proposed) {
             StoredMove expected = item.move().phase().isUnderWay() ? item.move() : proposed;

@@ -26,7 +26,7 @@ final class OpenMoves {
 
     /** A move is given up after so long without progress: time for a few successors that are late. */
     private static final long STALL_MS = 1_800_000;
-    /** The waits for an earlier move, which has a bound of its own. */
+    /** The reasons of waits for an earlier move, which has a time bound of its own. */
     private static final Set<ReasonCode> FOR_EARLIER_MOVES =
             Set.of(ReasonCode.TARGET_NOT_LEFT, ReasonCode.TARGET_NEEDED_EARLIER, ReasonCode.SIBLING_MOVES_FIRST);
 
@@ -34,11 +34,11 @@ final class OpenMoves {
     private final Map<JobKey, OfJob> jobs = new HashMap<>(); // look-up only
     private final Map<String, OfNode> nodes = new HashMap<>(); // look-up only
 
-    /** All that are not over. */
+    /** All moves that are not over. */
     final NavigableSet<Item> open = newSet();
 
     final NavigableSet<Item> underWay = newSet();
-    /** Those that are done, and keep the room that they have made for a job. */
+    /** The moves that are done, and keep the room that they have made for a job. */
     final NavigableSet<Item> keeping = newSet();
 
     /** One move. The runner changes its copy of the row when it proposes a change, and reads it again from views. */
@@ -96,7 +96,7 @@ final class OpenMoves {
             return nowMs - prospectMs >= STALL_MS;
         }
 
-        /** Leaves the lines in which it waits, and joins these. */
+        /** Removes the move from the lines in which it waits, and adds it to {@code newLines}. */
         void waitIn(List<NavigableSet<Item>> newLines) {
             lines.forEach(line -> line.remove(this));
             lines = newLines;
@@ -106,15 +106,17 @@ final class OpenMoves {
 
     /** The moves of a job or a node. */
     static class Party {
-        /** Those that are not over. */
+        /** The moves that are not over. */
         final NavigableSet<Item> open = newSet();
 
         final NavigableSet<Item> underWay = newSet();
-        /** The line of those that wait for the job's budget, or for the pace of the target. */
+        /** The line of the moves that wait for the job's budget, or for the pace of the target. */
         final NavigableSet<Item> forTurn = newSet();
-        /** The line of those that their target does not take yet. */
+        /** The line of the moves whose target cannot accept their successor yet. */
         final NavigableSet<Item> forRoom = newSet();
-        /** Log time of the last begin or end of one of the moves; -1 until the runner has seen that. */
+        /**
+         * Log time of the last begin or end of one of the moves; -1 until a round of the runner has seen that event.
+         */
         long progressMs = -1;
 
         private int itemCount;
@@ -130,13 +132,13 @@ final class OpenMoves {
 
     static final class OfNode extends Party {
         final String id;
-        /** The moves to it that have failed, by position. */
+        /** The failed moves to this node, by position. */
         private final TreeMap<Long, Item> failed = new TreeMap<>();
 
         int arrivingCount;
-        /** What the moves to it need that hold their room and have no successor yet. */
+        /** The amounts needed by the moves to this node that hold their room and have no successor yet. */
         NodeAmounts promised = NodeAmounts.NONE;
-        /** What is still to leave it, less what is still to arrive. */
+        /** The amounts that are still to leave this node, less the amounts that are still to arrive. */
         NodeAmounts relief = NodeAmounts.NONE;
 
         private long successIndex;
@@ -145,7 +147,7 @@ final class OpenMoves {
             this.id = id;
         }
 
-        /** How many moves to it have failed since the last that was done. */
+        /** How many moves to this node have failed since the last successful move. */
         long failureCount() {
             failed.values().removeIf(item -> item.modifyIndex < successIndex);
             return failed.size();

@@ -51,22 +51,24 @@ public record Rebalancer(
         FleetSearch.Defaults defaults,
         Function<StateView, Claims> claims,
         boolean isOfEngine) {
-    /** The summary names so many obstacles that hold allocations back. */
+    /** The most obstacles holding allocations back that the summary names. */
     private static final int SUMMARIZED_MAX = 3;
-    /** As long as a move waits for batch work without a time limit. */
+    /**
+     * How long room is kept beyond the last awaited end: as long as a move waits for batch work without a time limit.
+     */
     private static final long KEPT_BEYOND_ENDS_MS = 1_800_000;
 
-    /** With the built-in terms alone. */
+    /** A rebalancer with the built-in terms alone. */
     public Rebalancer(PluginChecks checks, Function<StateView, Claims> claims) {
         this(checks, List.of(), claims);
     }
 
-    /** The same with scorers, which choose among equal targets. */
+    /** A rebalancer with the built-in terms, and with scorers that choose among equal targets. */
     public Rebalancer(PluginChecks checks, List<Scorer> scorers, Function<StateView, Claims> claims) {
         this(checks, scorers, OwnTerms.NONE, FleetSearch.Defaults.STANDARD, claims, true);
     }
 
-    /** Without an engine, and so where no job waits. */
+    /** A rebalancer without an engine, and so without claims of waiting jobs. */
     public Rebalancer(PluginChecks checks, List<Scorer> scorers, OwnTerms own, FleetSearch.Defaults defaults) {
         this(checks, scorers, own, defaults, view -> Claims.NONE, false);
     }
@@ -84,7 +86,7 @@ public record Rebalancer(
             return planOf(search, room);
         }
         RoomRequest present = room;
-        // Of the searches that make the most room, the best one awaits the earliest ends.
+        // Among the searches that make the most room, keep the search that awaits the earliest ends.
         for (List<Allocation> awaited : EndingWork.of(view, present.job.key()).byHorizon()) {
             RoomRequest later = new RoomRequest(present.job.spec(), view, checks, awaited);
             if (later.wanted.size() > search.placements().size()) {
@@ -102,7 +104,8 @@ public record Rebalancer(
     }
 
     /**
-     * Moves keep their sources while batch work runs there, so the plan keeps those only while it awaits an account.
+     * Adds to the plan the nodes whose room is kept for the job. Moves keep their source nodes while batch work runs
+     * there, so the plan keeps those nodes only while it awaits an account.
      */
     private static MovePlan keepingRoom(
             MovePlan plan, List<Allocation> placements, RoomRequest room, boolean awaitsAccount, StateView view) {
@@ -159,7 +162,10 @@ public record Rebalancer(
                 obstacles);
     }
 
-    /** Gains below the threshold are left by nearly every plan, and explain only an empty one. */
+    /**
+     * The obstacles for the summary. Nearly every plan leaves gains below the threshold, so these are named only for an
+     * empty plan.
+     */
     private static List<String> summarized(List<MoveObstacle> obstacles, boolean isEmptyPlan) {
         Stream<String> ofAllocations = obstacles.stream()
                 .filter(obstacle -> obstacle.count() > 0)
@@ -171,7 +177,7 @@ public record Rebalancer(
         return Stream.concat(ofAllocations, general).toList();
     }
 
-    /** The same for moves that are made all at once, so that only the final arrangement is valid. */
+    /** Like {@link #plan}, for moves that are made all at once, so that only the final arrangement is valid. */
     public List<Move> arrange(StateView view, RebalanceGoal goal, int movesMax) {
         return search(view, Mode.ARRANGEMENT, goal, roomOf(goal, view), movesMax)
                 .moves();
@@ -231,7 +237,10 @@ public record Rebalancer(
         };
     }
 
-    /** Room for a job is made in spite of the claims of jobs that are no more important. */
+    /**
+     * Whether a reservation keeps moves off the node. Room for a job is made in spite of the reservations of jobs that
+     * are no more important.
+     */
     private static boolean isClaimed(@Nullable NodeClaim claim, @Nullable Job waiting) {
         return claim != null
                 && claim.reservations().stream()

@@ -117,7 +117,7 @@ final class RoomRequest {
         }
     }
 
-    /** Whether it is of an earlier version, and its successor needs more than it frees, or another node. */
+    /** Whether the allocation is of an earlier version, and its successor needs more than it frees, or another node. */
     private boolean isOutgrown(Allocation row, TaskGroup group) {
         if (row.origin().isOf(job) || view.node(row.nodeId()) == null) {
             return false;

@@ -47,17 +47,21 @@ public final class SuccessorWatcher {
     /** A node that was repaired without notice takes moves again after this long. */
     static final long MEMORY_MS = 86_400_000;
 
-    /** Also the time after which a write that no view shows is repeated. */
+    /** The interval between sweeps, and so the time after which a write that no view shows is repeated. */
     private static final long SWEEP_MS = 5_000;
-    /** Rows in one entry. */
+    /** The most rows of nodes in one entry. */
     private static final int WRITES_MAX = 64;
 
     private static final int WATCH_WRITES_MAX = 1_024;
     /**
-     * Watches are written together, but soon: the next plan drops the moves from which a new leader could read them.
+     * The pause between writes of watches. It is short, since the next plan drops the moves from which a new leader
+     * could recover them.
      */
     private static final long STORE_PAUSE_MS = 1_000;
-    /** A successor that is lost, evicted or stopped says nothing about how its node runs tasks. */
+    /**
+     * The failures that count against a node. A lost, evicted or stopped successor shows nothing about how its node
+     * runs tasks.
+     */
     private static final Set<ReasonCode> FAULTS = Set.of(
             ReasonCode.SUCCESSOR_FAILED,
             ReasonCode.SUCCESSOR_FAILED_WITH,
@@ -66,7 +70,7 @@ public final class SuccessorWatcher {
             ReasonCode.SUCCESSOR_UNHEALTHY,
             ReasonCode.SUCCESSOR_LATE);
 
-    /** By node, what its row is to be. A node leaves once its stored row is that, and has no failure. */
+    /** The wanted row of each node. A node is removed once its stored row equals the wanted row, and has no failure. */
     private final SortedMap<String, FailedSuccessors> rows = new TreeMap<>();
 
     private final Map<AllocationId, WatchedSuccessor> watched = new HashMap<>(); // its order has no effect
@@ -81,7 +85,7 @@ public final class SuccessorWatcher {
     private record Event(
             String nodeId, JobKey job, long index, @Nullable Kind failure) {}
 
-    /** This server leads, or has missed views. */
+    /** Reads the stored rows anew, when this server has become the leader or has missed views. */
     public void start(StateView view) {
         stop();
         FailedSuccessors.TABLE.keys(view).forEach(nodeId -> rows.put(nodeId, FailedSuccessors.on(view, nodeId)));
@@ -168,7 +172,10 @@ public final class SuccessorWatcher {
         }
     }
 
-    /** An update in place judges the health anew, by checks that may be at fault themselves. */
+    /**
+     * Records a late failure of a watched successor. Bad health after an update in place does not count, since the new
+     * checks may be at fault themselves.
+     */
     private void examine(Allocation successor, WatchedSuccessor watch) {
         Allocation.Status status = successor.status();
         boolean isUnhealthy = !successor.isTerminal()
@@ -189,7 +196,7 @@ public final class SuccessorWatcher {
         return row == null ? FailedSuccessors.on(view, nodeId) : row;
     }
 
-    /** A success excuses no failure of its own entry. */
+    /** Applies the events to the rows of their nodes. A success excuses no failure of the same log entry. */
     private void recordEvents(StateView view) {
         if (events.isEmpty()) {
             return;
@@ -208,7 +215,7 @@ public final class SuccessorWatcher {
         events.clear();
     }
 
-    /** An operator who takes the node out of service will judge when it is fit again. */
+    /** Forgets the failures of a node that is out of service, since the operator will judge when it is fit again. */
     private void forgetIfClosed(NodeRow node) {
         FailedSuccessors row = rows.get(node.node().id());
         if (row != null && !row.failures().isEmpty() && node.eligibility() != NodeRow.Eligibility.ELIGIBLE) {
@@ -227,7 +234,10 @@ public final class SuccessorWatcher {
         }
     }
 
-    /** A watch stays stored until the row of its node has its failure, so that no election loses that. */
+    /**
+     * Proposes the changed watches. A watch stays stored until its node's row has its failure, so that no election
+     * loses the failure.
+     */
     private void storeWatches(StateView view, long nowMs, Consumer<Command> proposals) {
         if (!view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
             unstored.clear();

@@ -43,7 +43,7 @@ final class TargetCheck {
         trial = null;
     }
 
-    /** Why a move that holds no room yet must not take any: it would delay a waiting job. Null if it may. */
+    /** Why a move that holds no room yet must not take any: it would delay a waiting job. Null if it may take room. */
     @Nullable
     CodedReason delayedJob(Item item, StateView view) {
         List<Reservation> all = reservations.apply(item.target.id);
@@ -90,7 +90,7 @@ final class TargetCheck {
                         .allMatch(work -> tried(view, own -> own.violation(work, source.ordinal())) == null);
     }
 
-    /** The job for which the move makes room; for a drain that is its own. Null if there is none. */
+    /** The job for which the move makes room, which for a drain is the move's own job; null if there is none. */
     private static @Nullable JobKey ownerOf(Item item) {
         return item.move().terms().isOfDrain()
                 ? item.job.key
@@ -155,7 +155,10 @@ final class TargetCheck {
         return tried(view, own -> MoveRequests.refusal(own, view, row, item.target.id));
     }
 
-    /** Only moves that are earlier or under way count, so that no two wait for each other. */
+    /**
+     * Whether the move can wait for another move of the party that {@code isOfUse} accepts. Only moves that are earlier
+     * or under way count, so that no two wait for each other.
+     */
     private static boolean hasPrecursor(Item item, OpenMoves.Party party, Predicate<Item> isOfUse) {
         return Stream.concat(party.underWay.stream(), party.open.headSet(item).stream())
                 .anyMatch(other -> other.isToLeave() && isOfUse.test(other));

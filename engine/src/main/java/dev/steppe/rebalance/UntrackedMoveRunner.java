@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Below apply level 4, begins the queued moves when their turns have come, and skips those that are no longer valid. It
- * is a move's turn when the earlier moves of its job, and from or to its target, have their successors. Everything that
- * it needs is in the state, so a new leader goes on. Time is log time. Owned by {@link MoveRunner}.
+ * is a move's turn when the earlier moves of its job, and the earlier moves from or to its target, have their
+ * successors. Everything that it needs is in the state, so a new leader goes on. Time is log time. Owned by
+ * {@link MoveRunner}.
  */
 final class UntrackedMoveRunner {
     /** Bounds the work of a round, and the number of allocations that start at once. */
@@ -47,12 +48,12 @@ final class UntrackedMoveRunner {
     private boolean isConcerned;
     private long repeatMs;
 
-    /** {@code checks} are those of the planners. */
+    /** A runner with the planners' checks. */
     UntrackedMoveRunner(PluginChecks checks) {
         this.checks = checks;
     }
 
-    /** This server leads, or has missed views. */
+    /** Reads the stored moves anew, when this server has become the leader or has missed views. */
     void start(StateView view) {
         stop();
         StoredMove.TABLE.keys(view).forEach(id -> read(id, view));

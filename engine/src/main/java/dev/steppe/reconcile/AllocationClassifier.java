@@ -38,7 +38,7 @@ final class AllocationClassifier {
     private final ReconcileInput input;
     private final String group;
     private final Map<Allocation.Origin, Optional<TaskGroup>> groups = new HashMap<>(); // never iterated
-    private Allocation.@Nullable Origin lastOrigin; // neighbours mostly have the same
+    private Allocation.@Nullable Origin lastOrigin; // adjacent rows mostly share their origin
     private GroupPolicies lastPolicies = GroupPolicies.OF_SERVICE;
 
     /** What to do about an allocation because of its node and its own status. */
@@ -62,7 +62,7 @@ final class AllocationClassifier {
         this.group = group;
     }
 
-    /** The policies of the version that it runs; of the current version if that one is not stored. */
+    /** The policies of the allocation's version; those of the current version if its own is not stored. */
     GroupPolicies policiesOf(Allocation allocation) {
         if (!allocation.origin().equals(lastOrigin)) {
             lastOrigin = allocation.origin();
@@ -71,7 +71,7 @@ final class AllocationClassifier {
         return lastPolicies;
     }
 
-    /** The group in the version that it runs; in the current version if that one is not stored. */
+    /** The group in the allocation's version; in the current version if its own is not stored. */
     Optional<TaskGroup> groupOf(Allocation allocation) {
         return groups.computeIfAbsent(
                 allocation.origin(),
@@ -164,7 +164,10 @@ final class AllocationClassifier {
         };
     }
 
-    /** The timeout begins again if its follow-up would miss its end, as after an update of {@code lost_after}. */
+    /**
+     * Classifies an {@code unknown} allocation. Its timeout begins again if its follow-up would miss the timeout's end,
+     * as after an update of {@code lost_after}.
+     */
     private Category ofUnknown(Allocation allocation) {
         long lostAfterMs = policiesOf(allocation).disconnect().lostAfterMs();
         Evaluation followUp = input.followUpOf(allocation);
@@ -174,7 +177,7 @@ final class AllocationClassifier {
         return lostAfterMs > 0 && (earlyMs < 0 || earlyMs > EARLY_MAX_MS) ? Category.DISCONNECTING : Category.UNTAINTED;
     }
 
-    /** Whether it has no replacement that goes on: each was stopped, as after a reconnection. */
+    /** Whether every replacement of the allocation was stopped, as after a reconnection. */
     boolean hasOutlastedReplacements(Allocation allocation) {
         Allocation successor = input.allocations().find(allocation.history().next());
         return successor == null || (successor.isServerTerminal() && hasOutlastedReplacements(successor));
@@ -186,13 +189,16 @@ final class AllocationClassifier {
         return followUpId != 0 && followUpId == input.evaluation().id();
     }
 
-    /** Whether its follow-up is still to come. It may have been deleted, or have passed without effect. */
+    /**
+     * Whether the allocation's follow-up is still to come. A follow-up may have been deleted, or have passed without
+     * effect.
+     */
     boolean awaitsFollowUp(Allocation allocation) {
         Evaluation followUp = input.followUpOf(allocation);
         return followUp != null && !followUp.status().isTerminal();
     }
 
-    /** Whether its disconnect timeout is over, or is the reason for this evaluation. */
+    /** Whether the allocation's disconnect timeout is over, or is the reason for this evaluation. */
     private boolean isExpired(Allocation allocation) {
         Disconnect policy = policiesOf(allocation).disconnect();
         long nowMs = input.nowMs();

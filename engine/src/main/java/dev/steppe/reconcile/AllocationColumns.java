@@ -67,13 +67,13 @@ public final class AllocationColumns {
         return new TreeMap<>(byGroup);
     }
 
-    /** Negative if it is not among these allocations. */
+    /** The position of the allocation; negative if it is not among these allocations. */
     int positionOf(AllocationId id) {
         int found = cursor.positionOf(id);
         return count() == cursor.count() ? found : Arrays.binarySearch(cursorPositions, found);
     }
 
-    /** The one cursor, at this allocation. */
+    /** The shared cursor, moved to this allocation. */
     AllocationCursor row(int position) {
         cursor.moveTo(cursorPositions[position]);
         return cursor;
@@ -91,7 +91,7 @@ public final class AllocationColumns {
         return statuses[position];
     }
 
-    /** The number in its name. */
+    /** The number in the allocation's name. */
     int ordinal(int position) {
         return ordinals[position];
     }
@@ -124,7 +124,7 @@ public final class AllocationColumns {
         return record;
     }
 
-    /** Null if {@code id} is null, or is not among these allocations. */
+    /** The record of the allocation; null if {@code id} is null, or is not among these allocations. */
     @Nullable
     Allocation find(@Nullable AllocationId id) {
         int position = id == null ? -1 : positionOf(id);
@@ -140,7 +140,7 @@ public final class AllocationColumns {
         return all;
     }
 
-    /** Those of {@code positions} that {@code filter} accepts, which is called in the order of ids. */
+    /** The subset of {@code positions} that {@code filter} accepts; the filter is called in the order of ids. */
     static BitSet where(BitSet positions, IntPredicate filter) {
         BitSet accepted = new BitSet(positions.length());
         for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {

@@ -63,12 +63,12 @@ final class AllocationSlots {
         }
     }
 
-    /** Whether it has a holder, not counting a canary. */
+    /** Whether the ordinal has a holder, not counting a canary. */
     boolean isTaken(int ordinal) {
         return held.get(ordinal);
     }
 
-    /** Whether it has several holders, not counting a canary. */
+    /** Whether the ordinal has several holders, not counting a canary. */
     boolean isShared(int ordinal) {
         return furtherHolders.get(ordinal) > 0;
     }

@@ -41,7 +41,9 @@ record DeploymentContext(
         RETURNING
     }
 
-    /** {@code job}: null if it was purged; {@code stable}: its newest stable version, if it has one. */
+    /**
+     * The context of {@code job}, which is null if it was purged; {@code stable} is its newest stable version, if any.
+     */
     static DeploymentContext of(
             @Nullable JobVersion job,
             @Nullable JobVersion stable,

@@ -23,14 +23,15 @@ public final class DisconnectTimeouts {
     private DisconnectTimeouts() {}
 
     /**
-     * Whether the latest recorded change is to unknown, so that the reports of its client must be accepted again first.
+     * Whether the latest recorded change is to unknown, so that the allocation has to reconnect before its client's
+     * reports count.
      */
     public static boolean hasToReconnect(Allocation allocation) {
         List<ServerState> states = allocation.history().states();
         return !states.isEmpty() && states.get(states.size() - 1).client() == ClientStatus.UNKNOWN;
     }
 
-    /** Whether it was unknown, and has been accepted again. */
+    /** Whether the allocation was unknown, and has been accepted again. */
     static boolean hasReconnected(Allocation allocation) {
         List<ServerState> states = allocation.history().states();
         return !states.isEmpty() && states.get(states.size() - 1).client() == ClientStatus.RUNNING;
@@ -50,8 +51,9 @@ public final class DisconnectTimeouts {
     }
 
     /**
-     * When it last became unknown; the last change of the row if that was not recorded. It becomes unknown again only
-     * after its client has reported it, so each time starts a new timeout, also if no planner accepted it in between.
+     * When the allocation last became unknown; the last change of the row if that was not recorded. It becomes unknown
+     * again only after its client has reported it, so each time starts a new timeout, also if no planner accepted it in
+     * between.
      */
     static long sinceMs(Allocation allocation) {
         List<ServerState> states = allocation.history().states();

@@ -19,15 +19,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one count by which updates, drains and moves stop the replicas of a group: how many do not serve, whatever the
- * cause ({@code engine/docs/operate/rebalancing.md#the-budget-of-a-job}). Nothing is stored. The leader, the reconciler
- * and the verifier each count on their own state. Used by one thread.
+ * The count that updates, drains and moves share when they stop replicas of a group: how many replicas do not serve,
+ * whatever the cause ({@code engine/docs/operate/rebalancing.md#the-budget-of-a-job}). Nothing is stored. The leader,
+ * the reconciler and the verifier each count on their own state. Used by one thread.
  *
  * <p>For example, a group has count 6, {@code migrate.max_parallel} 1 and {@code update.max_parallel} 2. One replica
  * has crashed, so the group lacks 1. A drain stops no serving replica, and an update stops one.
  */
 public final class DisruptionBudget {
-    /** A limit that any number of replicas may be below. */
+    /** The limit that lets a group lack any number of replicas. */
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
     private int lackingCount;
@@ -103,12 +103,12 @@ public final class DisruptionBudget {
         return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
     }
 
-    /** Whether the job has a budget. Other work does not serve. */
+    /** Whether the job has a disruption budget. Only services do, as other work serves nothing. */
     public static boolean protects(Job job) {
         return job.type() == JobType.SERVICE;
     }
 
-    /** How many replicas the group may lack by a new version, which includes a lower count. */
+    /** How many replicas the group may lack because of a new version, including a version that lowers the count. */
     public static int limitOfUpdate(Job job, TaskGroup group) {
         return protects(job) && !group.update().isNone() ? group.update().maxParallel() : UNLIMITED;
     }

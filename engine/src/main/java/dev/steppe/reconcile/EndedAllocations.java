@@ -56,10 +56,10 @@ public final class EndedAllocations {
         /** The names that get no other allocation. */
         final BitSet names = new BitSet();
 
-        /** Without those of a purged job. */
+        /** The number of ended allocations, without those of a purged job. */
         int allocationCount;
 
-        /** Those of them that were lost too often. */
+        /** The number of ended allocations that were lost too often. */
         int givenUpCount;
     }
 
@@ -83,7 +83,7 @@ public final class EndedAllocations {
         return origin.jobCreateIndex() != job.indexes().createIndex();
     }
 
-    /** Whether it has the allocation at this position among those of the job. */
+    /** Whether the allocation at this position among the job's allocations is included. */
     public boolean contains(int position) {
         return positions.get(position);
     }
@@ -97,14 +97,17 @@ public final class EndedAllocations {
         return job != null && ordinal >= group.count() && run.firstVersionOf(group.name()) >= 0;
     }
 
-    /** The same for an allocation of this origin. An allocation of a purged job is part of no run. */
+    /**
+     * Whether the group has no use for this name in an allocation of this origin. An allocation of a purged job is part
+     * of no run.
+     */
     boolean isBeyondCount(TaskGroup group, int ordinal, Allocation.Origin origin) {
         return isBeyondCount(group, ordinal) || (job != null && ordinal >= group.count() && isOfPurgedJob(job, origin));
     }
 
     /** Adds the allocations that have ended meanwhile; returns the positions of the remaining ones. */
     int[] update(AllocationCursor row) {
-        IntHashSet successors = new IntHashSet(); // a reconnection compares them with their predecessors
+        IntHashSet successors = new IntHashSet(); // a reconnection compares successors with predecessors
         for (int at = positions.nextClearBit(0); job != null && at < row.count(); at = positions.nextClearBit(at + 1)) {
             row.moveTo(at);
             if (row.status().client().isTerminal() && add(job, row, successors.contains(at))) {
@@ -165,7 +168,7 @@ public final class EndedAllocations {
                         group.policies().reschedule(), allocation, JobType.BATCH, rule -> rule.holdsAt(level));
     }
 
-    /** Names beyond the count and second holders may be surplus. */
+    /** Keeps the row's name and returns true, unless the row may be surplus: beyond the count, or a second holder. */
     private boolean keepName(TaskGroup group, AllocationCursor row) {
         BitSet names = of(group.name()).names;
         boolean isFree = row.ordinal() < group.count() && !names.get(row.ordinal());

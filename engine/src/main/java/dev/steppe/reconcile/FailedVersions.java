@@ -41,7 +41,10 @@ public final class FailedVersions {
         return latest != null && latest.status() == DeploymentStatus.FAILED;
     }
 
-    /** An operator who fails a rollback means to stop it. */
+    /**
+     * Whether the version is a failed rollback that goes on without a deployment. It does not if an operator failed it,
+     * since the operator meant to stop it.
+     */
     static boolean goesOn(JobVersion job, Deployment latest, @Nullable JobVersion stable, Predicate<ApplyRule> rules) {
         return job.spec().multiregion() != null
                 && latest.status() == DeploymentStatus.FAILED

@@ -48,14 +48,14 @@ final class GroupAllocations extends GroupStep {
                     (Allocation allocation) -> allocation.slot().ordinal())
             .thenComparing(Allocation::id);
 
-    /** Positions in the allocations of the job. */
+    /** The positions of the untainted allocations among those of the job. */
     final BitSet untainted = new BitSet();
 
     final Map<AllocationId, Allocation> migrating = new LinkedHashMap<>();
     final Map<AllocationId, Allocation> lost = new LinkedHashMap<>();
     final Map<AllocationId, Allocation> disconnecting = new LinkedHashMap<>();
     final Map<AllocationId, Allocation> rescheduledNow;
-    /** Rescheduled later; they keep their names until then. */
+    /** The allocations that are rescheduled later; they keep their names until then. */
     final Map<AllocationId, Due> rescheduledLater;
     /** The canaries of the current deployment that exist. */
     final Map<AllocationId, Allocation> canaries = new LinkedHashMap<>();
@@ -70,7 +70,10 @@ final class GroupAllocations extends GroupStep {
     final SpecDifference difference;
     final LostWaits lostWaits;
     final Replacements replacements;
-    /** Whether there are allocations of the current version, stopped ones too: a stop must not change the answer. */
+    /**
+     * Whether there are allocations of the current version. Stopped ones count too, since a stop must not change the
+     * answer.
+     */
     boolean hasCurrent;
 
     private final BitSet members;
@@ -82,7 +85,7 @@ final class GroupAllocations extends GroupStep {
     private final Set<AllocationId> leaving = new HashSet<>(); // never iterated
     private @Nullable ServingVersion serving; // created on demand
 
-    /** {@code members}: all allocations of the group. */
+    /** Creates the step for {@code members}, the positions of all allocations of the group. */
     GroupAllocations(GroupStep whole, BitSet members) {
         super(whole);
         classifier = new AllocationClassifier(input, group.name());
@@ -159,7 +162,10 @@ final class GroupAllocations extends GroupStep {
         return serving;
     }
 
-    /** A stopped allocation counts only if a drain has stopped it for good, or it is overdue or lost too often. */
+    /**
+     * Adds the allocation to {@code relevant}, unless it is stopped or has to be. A stopped allocation counts only if a
+     * drain has stopped it for good, or it is overdue or lost too often.
+     */
     private void sortOut(int position, BitSet relevant) {
         boolean isBeyondCount =
                 allocations.ended.isBeyondCount(group, allocations.ordinal(position), allocations.origin(position));
@@ -243,8 +249,8 @@ final class GroupAllocations extends GroupStep {
     }
 
     /**
-     * Whether it was replaced while its node was disconnected, so that it holds no name and gets no second replacement.
-     * An allocation that has reconnected still names the replacement that was stopped then.
+     * Whether the allocation was replaced while its node was disconnected, so that it holds no name and gets no second
+     * replacement. An allocation that has reconnected still names the replacement that was stopped then.
      */
     private static boolean isReplaced(Allocation allocation) {
         return allocation.history().next() != null && !DisconnectTimeouts.hasReconnected(allocation);
@@ -350,7 +356,10 @@ final class GroupAllocations extends GroupStep {
         }
     }
 
-    /** Below level 4, a late mark can make a replacement look drained that has lost to its reconnected original. */
+    /**
+     * Whether the allocation is a replacement that has lost to its reconnected original. Below level 4, a late mark can
+     * make such a replacement look drained.
+     */
     private boolean hasLostToOriginal(int position) {
         return allocations.status(position).cause() == StopCause.RECONNECTED
                 && slots.isShared(allocations.ordinal(position));
@@ -362,7 +371,7 @@ final class GroupAllocations extends GroupStep {
                 && allocations.record(position).history().next() != null;
     }
 
-    /** Whether it is unknown, and its replacement has taken over its name. */
+    /** Whether the allocation is unknown, and its replacement has taken over its name. */
     boolean isUnknownAndReplaced(int position) {
         return allocations.status(position).client() == ClientStatus.UNKNOWN
                 && isReplaced(allocations.record(position));
@@ -377,7 +386,7 @@ final class GroupAllocations extends GroupStep {
                 || (!canaries.isEmpty() && canaries.containsKey(allocations.id(position)));
     }
 
-    /** Whether it is beyond the count, and is stopped later: after the promotion, or when it reconnects. */
+    /** Whether the allocation is beyond the count, and is stopped later: after the promotion, or when it reconnects. */
     boolean isLeaving(int position) {
         return !leaving.isEmpty() && leaving.contains(allocations.id(position));
     }
@@ -415,7 +424,7 @@ final class GroupAllocations extends GroupStep {
     }
 
     private void stopBeyondCount(List<Allocation> holders) {
-        holders.removeIf(holder -> Losses.isGivenUp(job, holder)); // No running allocation gives way to them.
+        holders.removeIf(holder -> Losses.isGivenUp(job, holder)); // They displace no running allocation.
         if (!isCanarying && !canaries.isEmpty()) {
             stopReplacedByCanaries(holders);
         }
@@ -487,7 +496,10 @@ final class GroupAllocations extends GroupStep {
         return namesakes;
     }
 
-    /** An update of an unknown allocation beyond the count would set a goal that the deployment can never reach. */
+    /**
+     * Marks the unknown allocations beyond the count as leaving. Updating them would set a goal that the deployment can
+     * never reach.
+     */
     private void leaveUnknownSurplus() {
         if (untainted.cardinality() + migrating.size() <= openCount()) {
             return;
@@ -541,14 +553,17 @@ final class GroupAllocations extends GroupStep {
                 && promoted.get(allocation.slot().ordinal());
         int surplus = stopHighest(
                 holders, isReplaced, Math.max(0, holders.size() + awaited().size() - group.count()));
-        // Those that the budget spares stop later, and no other allocation stops in their place.
+        // Old allocations that the budget spares stop later, and no other allocation stops in their place.
         List<Allocation> needed =
                 holders.stream().filter(isReplaced).limit(surplus).toList();
         needed.forEach(allocation -> leaving.add(allocation.id()));
         holders.removeAll(needed);
     }
 
-    /** Stops and removes up to {@code surplus} holders of a kind, the highest names first; returns the rest of it. */
+    /**
+     * Stops and removes up to {@code surplus} holders of a kind, the highest names first; returns the remaining
+     * surplus.
+     */
     private int stopHighest(List<Allocation> holders, Predicate<Allocation> kind, int surplus) {
         int stoppedCount = 0;
         for (Allocation allocation :

@@ -78,7 +78,7 @@ final class GroupReconciler extends GroupStep {
         }
     }
 
-    /** {@code positions}: all allocations of the group. */
+    /** Creates the reconciler for {@code positions}, the positions of all allocations of the group. */
     GroupReconciler(
             ReconcileInput input, TaskGroup group, DeploymentContext context, ReconcileDraft draft, BitSet positions) {
         super(input, group, context, draft);
@@ -137,7 +137,10 @@ final class GroupReconciler extends GroupStep {
         return isWatched && !runsToCompletion();
     }
 
-    /** Missing allocations that wait for their quota must not stall the update, which may be what makes room. */
+    /**
+     * The number of items to place, without new allocations that wait for their quota. These must not stall the update,
+     * which may be what makes room.
+     */
     private int placeableCount() {
         int freshCount = countOf(item -> item.cause() == Cause.FRESH);
         int admittedCount = freshCount == 0 ? 0 : input.nodes().admittedByQuota(job, group, freshCount);
@@ -203,7 +206,10 @@ final class GroupReconciler extends GroupStep {
                 policies.reschedule(), failed, job.spec().type(), input.rules());
     }
 
-    /** A failed allocation that no version change replaces would otherwise use up the budget of the update for good. */
+    /**
+     * Adds unhealthy allocations to a rolling update. A failed allocation that no version change replaces would
+     * otherwise use up the budget of the update for good.
+     */
     private void replaceFailed() {
         if (!destructive.isEmpty() && DisruptionBudget.limitOfUpdate(job.spec(), group) != DisruptionBudget.UNLIMITED) {
             destructive.or(AllocationColumns.where(
@@ -216,7 +222,10 @@ final class GroupReconciler extends GroupStep {
         }
     }
 
-    /** Where no deployment can end the update, a version that crashes would otherwise be placed without a delay. */
+    /**
+     * Whether the failed allocation is left to rescheduling. Where no deployment can end the update, a version that
+     * crashes would otherwise be placed again without a delay.
+     */
     private boolean awaitsRescheduling(int position) {
         return context.isReturning()
                 && allocations.origin(position).isOf(job)
@@ -407,14 +416,20 @@ final class GroupReconciler extends GroupStep {
                 || (update.isPausedOrFailed() && hasFailedWhileAway(allocation) && !isOfFailedDeployment(allocation));
     }
 
-    /** A {@link Reconnection} only stops such an allocation, and a paused or failed version fills no free name. */
+    /**
+     * Whether the allocation failed on a disconnected node. A {@link Reconnection} only stops such an allocation, and a
+     * paused or failed version fills no free name.
+     */
     private boolean hasFailedWhileAway(Allocation allocation) {
         return allocation.status().client() == ClientStatus.FAILED
                 && DisconnectTimeouts.hasToReconnect(allocation)
                 && (allocation.status().cause() == StopCause.RESCHEDULED || draft.isStopped(allocation.id()));
     }
 
-    /** Not in a halted version, whose allocations are replaced in the stable version. */
+    /**
+     * Whether the allocation belongs to the current, failed deployment. False in a halted version, whose allocations
+     * are replaced in the stable version.
+     */
     private boolean isOfFailedDeployment(Allocation allocation) {
         Deployment current = context.current();
         return context.isFailed()
@@ -424,8 +439,8 @@ final class GroupReconciler extends GroupStep {
     }
 
     /**
-     * By free name, its last holder if that awaits a replacement which no item provides. A canary only shared the name,
-     * and its version is not the one to place.
+     * The last holder of each free name, if that holder awaits a replacement which no item provides. Canaries are left
+     * out: they only shared the name, and their version is not the version to place.
      */
     private NavigableMap<Integer, Allocation> predecessors() {
         Int2IntHashMap last = new Int2IntHashMap(-1); // its order has no effect
@@ -520,8 +535,8 @@ final class GroupReconciler extends GroupStep {
     }
 
     /**
-     * Whether it is stopped once its replacement is placed; disconnected and migrating allocations are handled
-     * elsewhere.
+     * Whether the allocation is stopped once its replacement is placed; disconnected and migrating allocations are
+     * handled elsewhere.
      */
     private boolean isStoppedOnReplacement(Allocation allocation) {
         return !members.disconnecting.containsKey(allocation.id())
@@ -621,7 +636,10 @@ final class GroupReconciler extends GroupStep {
                 && (job.spec().multiregion() == null || own.equals(input.stable()));
     }
 
-    /** An operator's stop of one allocation is no drain: it asks for the current version. */
+    /**
+     * Whether a drain or a move forced the allocation out. An operator's stop of one allocation is no drain: it
+     * requests the current version.
+     */
     private boolean isDrainedOut(Allocation previous, Item item) {
         StopCause cause = previous.status().cause();
         NodeRow node = input.nodes().node(previous.nodeId());
@@ -631,7 +649,8 @@ final class GroupReconciler extends GroupStep {
     }
 
     /**
-     * A region spreads no version that it has left or given up, so such a replica is replaced like one that has ended.
+     * Whether the replica is down, and runs a version that its region has left or given up. A region does not spread
+     * such a version, so the replica is replaced like an ended allocation.
      */
     private boolean isDownAndGivenUp(Allocation allocation) {
         return (context.isHalted()

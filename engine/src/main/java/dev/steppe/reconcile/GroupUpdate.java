@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * reconciler chooses the allocations. Used for one reconciliation.
  */
 public final class GroupUpdate extends GroupStep {
-    /** Null if the current version has no unfinished deployment that includes the group. */
+    /**
+     * The group's state in its deployment; null if the current version has no unfinished deployment that includes the
+     * group.
+     */
     final Deployment.@Nullable GroupState state;
 
     private int desiredTotal;
@@ -97,7 +100,8 @@ public final class GroupUpdate extends GroupStep {
     }
 
     /**
-     * Whether a deployment may be created. A version of several regions has only that of its rollout, if that tried it.
+     * Whether a deployment may be created. A version of several regions has only the deployment of its rollout, unless
+     * that left the version untried.
      */
     boolean mayBegin() {
         boolean isOver =
@@ -144,7 +148,10 @@ public final class GroupUpdate extends GroupStep {
         return Objects.requireNonNullElse(fallback(), job);
     }
 
-    /** The stable version, if it has the group and the current version is halted. That may be the halted one itself. */
+    /**
+     * The stable version if it has the group and the current version is halted, else null. It may be the halted version
+     * itself.
+     */
     private @Nullable JobVersion fallback() {
         JobVersion stable = context.isHalted() ? input.stable() : null;
         return stable != null && stable.spec().group(group.name()).isPresent() ? stable : null;
@@ -173,9 +180,9 @@ public final class GroupUpdate extends GroupStep {
     }
 
     /**
-     * Whether the deployment of {@code version} cannot get over this unhealthy allocation: it will not be rescheduled,
-     * or an operator decided on its health. A service needs no attempt to replace what has ended without a failure. A
-     * system job has no attempts, and replaces only what has ended while its node was disconnected.
+     * Whether the deployment of {@code version} cannot recover from this unhealthy allocation: it will not be
+     * rescheduled, or an operator decided on its health. A service needs no attempt to replace what has ended without a
+     * failure. A system job has no attempts, and replaces only what has ended while its node was disconnected.
      */
     public static boolean isFailureFinal(Allocation allocation, JobVersion version) {
         TaskGroup group = version.spec().group(allocation.slot().group()).orElse(null);

@@ -32,7 +32,7 @@ public record JobMoves(
     public record Next(
             Allocation allocation, String toNodeId, boolean startsFirst, boolean holdsRoom, int lackingMax) {}
 
-    /** The same moves for a plan that places no successor. */
+    /** A copy for a plan that places no successor. */
     public JobMoves withoutNext() {
         return next == null ? this : new JobMoves(leaving, pairs, null);
     }

@@ -23,7 +23,9 @@ public final class Losses {
                 && reachesBound(job, allocation, lossCount);
     }
 
-    /** The same for the row at the cursor; creates a record only for a lost one. */
+    /**
+     * Like {@link #isGivenUp(JobVersion, Allocation)} for the row at the cursor; creates a record only for a lost row.
+     */
     public static boolean isGivenUp(JobVersion job, AllocationCursor row) {
         return row.status().client() == ClientStatus.LOST
                 && boundOf(job, row.group()) > 0
@@ -40,7 +42,10 @@ public final class Losses {
         return reachesBound(job, live, countAfterLoss(job, live));
     }
 
-    /** The losses of its name if the live allocation is lost now. Work that never started has harmed no worker. */
+    /**
+     * The number of losses of the allocation's name if it is lost now. Work that never started does not count, since it
+     * has harmed no worker.
+     */
     public static int countAfterLoss(JobVersion job, Allocation live) {
         boolean counts = live.status().client() != ClientStatus.PENDING
                 && boundOf(job, live.slot().group()) > 0;

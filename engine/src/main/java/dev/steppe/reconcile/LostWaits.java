@@ -42,9 +42,9 @@ final class LostWaits extends GroupStep {
     }
 
     /**
-     * Whether it is lost and its client may still run it, or was stopped to be rescheduled after a delay. An open
-     * follow-up has the time. One that came early or was deleted is noted for {@link #renew()}, unless the version that
-     * the allocation ran, and with it that time, is gone.
+     * Whether the allocation still holds its name: it is lost and its client may still run it, or it awaits a
+     * reschedule delay. An open follow-up gives the end of the wait. If the follow-up came early or was deleted, the
+     * wait is noted for {@link #renew()}, unless the allocation's version, from which the time is computed, is gone.
      */
     boolean holdsName(Allocation allocation) {
         if (!allocation.isServerTerminal()) {

@@ -40,17 +40,20 @@ final class ReconcileDraft {
 
     private final SortedMap<String, Map<Change, Integer>> desiredUpdates = new TreeMap<>();
     private final Set<AllocationId> stopped = new HashSet<>(); // never iterated
-    private @Nullable String countedGroup; // of the last count
-    private Map<Change, Integer> counts = Map.of(); // of that group
+    private @Nullable String countedGroup; // the group that was counted last
+    private Map<Change, Integer> counts = Map.of(); // the counts of that group
 
-    /** Stops an allocation unless the draft already does; one that was stopped before can only be marked as lost. */
+    /**
+     * Stops an allocation unless the draft already does. An allocation that was stopped before can only be marked as
+     * lost.
+     */
     void stop(Allocation allocation, StopReason reason, int followUp) {
         if (reason == StopReason.LOST || !allocation.isServerTerminal()) {
             stop(allocation.id(), reason, followUp);
         }
     }
 
-    /** The same for an allocation that was not stopped before. */
+    /** Stops an allocation that was not stopped before, unless the draft already does. */
     void stop(AllocationId id, StopReason reason, int followUp) {
         if (stopped.add(id)) {
             stops.add(new Plan.Stop(id, reason == StopReason.LOST, reason, followUp));
@@ -65,7 +68,8 @@ final class ReconcileDraft {
                     && !allocations.status(position).client().isTerminal()) {
                 NodeRow node = input.nodes().node(allocations.nodeId(position));
                 boolean isDown = node == null || node.status() == NodeStatus.DOWN;
-                // One that its client never reported holds nothing, and its node's end evaluates no job for it.
+                // An allocation that its client never reported holds nothing, and the loss of its node causes no
+                // evaluation for it.
                 if (isDown && allocations.record(position).isReported()) {
                     loseOrAwait(allocations.record(position), input);
                 }
@@ -73,7 +77,10 @@ final class ReconcileDraft {
         }
     }
 
-    /** An allocation that its client ends by itself is lost only then. Its follow-up keeps that time. */
+    /**
+     * Marks the allocation as lost, or waits until its client must have ended it by itself. A follow-up records that
+     * time.
+     */
     private void loseOrAwait(Allocation row, ReconcileInput input) {
         long waitMs = DisconnectTimeouts.silentShutdownMs(row, input.versionOf(row.origin()), input.rules());
         Evaluation followUp = waitMs == 0 ? null : input.followUpOf(row);
@@ -126,7 +133,10 @@ final class ReconcileDraft {
         return Collections.unmodifiableMap(positions);
     }
 
-    /** {@code isComplete}: whether all groups have reached the goal of the active deployment, if there is one. */
+    /**
+     * The collected changes; {@code isComplete} is whether all groups have reached the goal of the active deployment,
+     * if any.
+     */
     ReconcileResult result(DeploymentContext context, boolean isComplete) {
         Deployment active = context.active();
         boolean completes = isComplete

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param stable the newest version marked stable; null if there is none
  * @param evaluation the evaluation that is processed
  * @param nowMs log time
- * @param allocations all of the job, including terminal ones and those of earlier incarnations
- * @param deployments all of the job, ordered by id
+ * @param allocations all allocations of the job, including terminal ones and those of earlier incarnations
+ * @param deployments all deployments of the job, ordered by id
  * @param evaluations the stored evaluations by id; null for one that is not stored
  * @param versions the stored versions of the job
  * @param nodes the state of nodes
  * @param rules the apply rules of the region, as the result must be accepted by apply
- * @param moves those of the job that are under way
+ * @param moves the job's moves that are under way
  */
 public record ReconcileInput(
         JobKey key,

@@ -70,7 +70,7 @@ public record ReconcileResult(
             boolean rescheduled,
             String onlyNodeId,
             int count) {
-        /** The same with another stop of its predecessor, and as an attempt or not. */
+        /** A copy with another stop of the predecessor, and another value of {@code rescheduled}. */
         public Placement with(Plan.@Nullable Stop newStop, boolean isRescheduled) {
             return new Placement(
                     group, ordinal, version, inDeployment, previous, newStop, canary, isRescheduled, onlyNodeId, count);

@@ -71,10 +71,10 @@ public final class Reconciler {
     }
 
     /**
-     * The same for an input that shows some stopped allocations as lost, so that they are replaced.
+     * The changes for an input that shows some stopped allocations as lost, so that they are replaced.
      *
-     * @param disguised has those of them that still shut down, as they are stored: they may yet be lost with their
-     *     nodes
+     * @param disguised the stored rows of those allocations that are still shutting down, which may yet be lost with
+     *     their nodes
      */
     public static ReconcileResult reconcile(ReconcileInput input, ReconcileInput disguised) {
         Reconciler reconciler = new Reconciler(input);

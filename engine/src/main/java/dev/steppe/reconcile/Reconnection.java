@@ -56,7 +56,10 @@ final class Reconnection extends GroupStep {
                 || !allocation.origin().isOf(job);
     }
 
-    /** One that its client has not reported yet may have ended, so it beats no replacement and loses to none. */
+    /**
+     * Decides between the original and its replacements. An original that its client has not reported yet may have
+     * ended, so it beats no replacement and loses to none.
+     */
     private void compareWithSuccessors(Allocation original) {
         boolean isBeaten = false;
         Allocation successor = original.status().client() == ClientStatus.UNKNOWN ? null : successorOf(original);
@@ -77,13 +80,19 @@ final class Reconnection extends GroupStep {
         }
     }
 
-    /** Apply accepts RECONNECTED only while the allocation that was replaced directly is not stopped. */
+    /**
+     * The reason for stopping a replacement. Apply accepts RECONNECTED only while its direct predecessor is not
+     * stopped.
+     */
     private StopReason reasonToStop(Allocation successor) {
         Allocation previous = allocations.find(successor.previous());
         return previous != null && !previous.isServerTerminal() ? StopReason.RECONNECTED : StopReason.NOT_NEEDED;
     }
 
-    /** No link leads from an evicted allocation to the one that has taken its name. */
+    /**
+     * The allocation that has taken over the name; null if none has. An evicted allocation has no link to its
+     * successor, so the later rows are searched.
+     */
     private @Nullable Allocation successorOf(Allocation allocation) {
         History history = allocation.history();
         if (history.next() != null || history.preemptedBy() == null) {

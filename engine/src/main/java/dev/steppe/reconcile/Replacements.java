@@ -20,7 +20,7 @@ final class Replacements extends GroupStep {
     private final BitSet taken = new BitSet();
     private @Nullable DisruptionBudget budget;
 
-    /** {@code members}: all allocations of the group. */
+    /** Creates the step for {@code members}, the positions of all allocations of the group. */
     Replacements(GroupStep whole, BitSet members) {
         super(whole);
         this.members = members;
@@ -38,9 +38,9 @@ final class Replacements extends GroupStep {
 
     /**
      * Takes up to {@code countMax} of the outdated allocations, as far as the group can spare them, and returns their
-     * positions. Those that are down go first, then those whose health is open, each by name. Among equals, those on
-     * ineligible nodes go last: no capacity is freed for their replacements, which may find no node and must not block
-     * the others.
+     * positions. Allocations that are down go first, then allocations of unknown health, each by name. Among equals,
+     * allocations on ineligible nodes go last: no capacity is freed for their replacements, which may find no node and
+     * must not block the others.
      */
     List<Integer> takeForUpdate(BitSet outdated, int countMax) {
         List<Integer> chosen = new ArrayList<>();
@@ -82,7 +82,10 @@ final class Replacements extends GroupStep {
                 || (moves.next() != null && moves.next().allocation().id().equals(allocation.id()));
     }
 
-    /** A replica that awaits its verdict does not count as serving, but may be. It stays while too many are missing. */
+    /**
+     * Takes the allocation for a new version, if the group can spare it. A replica that awaits its health verdict does
+     * not count as serving, but may be serving, so it stays while too many are missing.
+     */
     private boolean takeForVersion(int position) {
         int limit = DisruptionBudget.limitOfUpdate(job.spec(), group);
         boolean isSpared = limit != DisruptionBudget.UNLIMITED

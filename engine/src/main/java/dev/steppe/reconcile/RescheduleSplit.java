@@ -45,7 +45,7 @@ final class RescheduleSplit extends GroupStep {
             return false;
         }
         long dueMs = dueMs(allocation, disconnecting);
-        // A follow-up may come early. If it finds no node, no other one follows.
+        // A follow-up may come early. If it finds no node, no further follow-up is scheduled.
         boolean hasHadItsTurn = classifier.isFollowUpOf(allocation)
                 || allocation.history().tracker().last() == History.Last.FOUND_NO_NODE;
         long nearMs = job.spec().hasHandler() ? 0 : NEAR_MS;

@@ -51,7 +51,7 @@ public final class Rescheduling {
                 stated.unlimited());
     }
 
-    /** When it failed: the end of its last task, or the last change of the row if that is unknown. */
+    /** When the allocation failed: the end of its last task, or the last change of the row if that is unknown. */
     public static long failedAtMs(Allocation allocation) {
         History history = allocation.history();
         return history.tasks().finishedAtMs() != 0 ? history.tasks().finishedAtMs() : history.modifyTimeMs();
@@ -120,7 +120,10 @@ public final class Rescheduling {
         return dueMs(policy, tracker.attempts(), failedAtMs(allocation));
     }
 
-    /** The same under the stated policy, also for an allocation that was stopped at its time limit and still runs. */
+    /**
+     * Log time of the next attempt under the stated policy, or {@link #NEVER}. Also covers an allocation that was
+     * stopped at its time limit and still runs.
+     */
     public static long nextAttemptMs(
             Reschedule stated, Allocation allocation, JobType type, Predicate<ApplyRule> rules) {
         Reschedule policy = policyFor(allocation, stated, type, rules);
@@ -135,22 +138,24 @@ public final class Rescheduling {
         return isLastAttempt(policyFor(allocation, stated, type, rules), allocation);
     }
 
-    /** The same with the result of {@link #policyFor}, or with the policy of a service. */
+    /**
+     * Whether {@code policy} allows no replacement; it is the result of {@link #policyFor}, or the policy of a service.
+     */
     static boolean isLastAttempt(Reschedule policy, Allocation allocation) {
         return isFinal(allocation)
                 || !hasAttemptLeft(policy, allocation.history().tracker().attempts(), failedAtMs(allocation));
     }
 
     /**
-     * Whether its worker has said that another attempt is of no use, or it hangs. The job of a hung allocation may have
-     * ended as failed while that still ran, which its late end must not undo.
+     * Whether the allocation's worker has reported that another attempt is of no use, or the allocation hangs. The job
+     * of a hung allocation may have ended as failed while that still ran, which its late end must not undo.
      */
     private static boolean isFinal(Allocation allocation) {
         Allocation.Status status = allocation.status();
         return status.cause() == StopCause.HUNG || status.description().equals(ReasonCode.FAILED_FOR_GOOD.code());
     }
 
-    /** The same for an allocation that counts as failed at {@code failedAtMs}, whatever its row says. */
+    /** Log time of the next attempt after a failure at {@code failedAtMs}; {@link #NEVER} if no attempt is left. */
     static long dueMs(Reschedule policy, List<Attempt> attempts, long failedAtMs) {
         return hasAttemptLeft(policy, attempts, failedAtMs)
                 ? saturated(failedAtMs, nextDelayMs(policy, attempts, failedAtMs))

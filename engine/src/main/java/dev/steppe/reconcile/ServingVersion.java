@@ -26,7 +26,7 @@ final class ServingVersion extends GroupStep {
     private long released = Long.MIN_VALUE; // not computed yet
     private int count = -1;
 
-    /** {@code members}: all allocations of the group. */
+    /** Creates the step for {@code members}, the positions of all allocations of the group. */
     ServingVersion(GroupStep whole, BitSet members) {
         super(whole);
         this.members = members;
@@ -94,7 +94,10 @@ final class ServingVersion extends GroupStep {
         return stable == null || groupIn(stable).isEmpty() || isUnpromoted(stable) ? -1 : stable.version();
     }
 
-    /** An operator who marks a version as stable does not promote its canaries. */
+    /**
+     * Whether the stable version's canaries still await promotion. An operator who marks a version as stable does not
+     * promote them.
+     */
     private boolean isUnpromoted(JobVersion stable) {
         Deployment.GroupState current = context.groupState(group.name());
         List<Deployment.GroupState> states = input.deployments().stream()
@@ -123,8 +126,8 @@ final class ServingVersion extends GroupStep {
     }
 
     /**
-     * Whether a rollout over regions of this version failed here, or one of a newer version did before this one was
-     * stable. Its allocations stay, and are replaced in the newest stable version.
+     * Whether a rollout over regions of this version failed here, or the rollout of a newer version failed before this
+     * version was stable. Its allocations stay, and are replaced in the newest stable version.
      */
     private boolean isGivenUp(long version) {
         JobVersion stable = input.stable();
@@ -145,12 +148,17 @@ final class ServingVersion extends GroupStep {
         return isFailed;
     }
 
-    /** False for a version that was only staged, or that newer versions have pushed out of the history. */
+    /**
+     * Whether the version is stored. False if it was only staged, or newer versions have pushed it out of the history.
+     */
     private boolean isKept(long version) {
         return input.versions().version(version) != null;
     }
 
-    /** A deployment that was staged learns of its canaries with its first plan, and may have ended before. */
+    /**
+     * Whether the deployment got past the group's canaries, or needed none. A staged deployment learns of its canaries
+     * only with its first plan, and may have ended before that.
+     */
     private boolean isReleased(Deployment deployment) {
         Deployment.GroupState state = deployment.group(group.name());
         boolean mayBeUnplanned = deployment.membership() != null && deployment.status() != DeploymentStatus.SUCCESSFUL;

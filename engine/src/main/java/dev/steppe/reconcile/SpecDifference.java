@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpecDifference extends GroupStep {
     private final Map<Allocation.Origin, Verdict> verdicts = new HashMap<>(); // never iterated
-    private Allocation.@Nullable Origin lastOrigin; // neighbours mostly have the same
+    private Allocation.@Nullable Origin lastOrigin; // adjacent rows mostly share their origin
     private Verdict lastVerdict = Verdict.NONE;
 
     /** The kinds of updates. */
@@ -56,13 +56,13 @@ public final class SpecDifference extends GroupStep {
                 : Verdict.DESTRUCTIVE;
     }
 
-    /** The same for the allocation at this position; only an update in place needs its record. */
+    /** The update that the allocation at this position needs; only an update in place reads its record. */
     Verdict of(int position) {
         Verdict bySpec = bySpec(allocations.origin(position), allocations.status(position));
         return bySpec == Verdict.IN_PLACE ? of(allocations.record(position)) : bySpec;
     }
 
-    /** Then its node need not be checked. */
+    /** Whether the update gives the allocation another time limit and needs no check of its node. */
     private boolean changesOnlyTimeLimit(Allocation allocation) {
         JobVersion old = input.versionOf(allocation.origin());
         return old != null
@@ -97,7 +97,7 @@ public final class SpecDifference extends GroupStep {
         boolean hasEnded =
                 status.desired() != DesiredStatus.RUN || status.client().isTerminal();
         if (hasEnded && job.spec().type() == JobType.BATCH) {
-            return Verdict.NONE; // Those of other runs are not compared.
+            return Verdict.NONE; // Allocations of other runs are not compared.
         }
         if (hasEnded
                 && job.spec().type() == JobType.SYSBATCH

@@ -72,7 +72,10 @@ final class SystemGroupReconciler extends GroupStep {
     private record Target(
             NodeRow node, int ordinal, @Nullable Allocation previous, boolean fits, boolean isUp) {}
 
-    /** {@code requestIndex}: the last entry that created a version, or in which an operator evaluated the job. */
+    /**
+     * Creates the reconciler; {@code requestIndex} is the last entry that created a version, or in which an operator
+     * evaluated the job.
+     */
     SystemGroupReconciler(
             ReconcileInput input, TaskGroup group, DeploymentContext context, ReconcileDraft draft, long requestIndex) {
         super(input, group, context, draft);
@@ -308,7 +311,10 @@ final class SystemGroupReconciler extends GroupStep {
         return changeCount() == 0 && !stopsMember && update.isHealthy();
     }
 
-    /** Without a deployment nobody watches health, so an allocation takes its turn until it has started. */
+    /**
+     * How many allocations may be replaced now. Without a deployment nobody watches health, so an allocation counts
+     * against the limit until it has started.
+     */
     private int limit() {
         int startingCount = 0;
         for (Allocation allocation : kept) {
@@ -325,8 +331,8 @@ final class SystemGroupReconciler extends GroupStep {
     }
 
     /**
-     * The number of outdated allocations to replace with canaries, which are a percentage of the nodes involved. The
-     * tasks of the stable version need none: a rollback must not wait for a promotion.
+     * The number of outdated allocations to replace with canaries, which are a percentage of the nodes involved. A
+     * version with the tasks of the stable version needs no canaries: a rollback must not wait for a promotion.
      */
     private int missingCanaries() {
         JobVersion stable = input.stable();
