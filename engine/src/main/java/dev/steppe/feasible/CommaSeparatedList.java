@@ -14,7 +14,7 @@ final class CommaSeparatedList {
         return new TreeSet<>(inOrder(list));
     }
 
-    /** The same in the order of the list. */
+    /** The items in the order of the list. */
     static List<String> inOrder(String list) {
         List<String> items = new ArrayList<>();
         int from = 0;

@@ -29,14 +29,15 @@ public final class ConditionCache {
     private @Nullable TaskGroup latestGroup;
     private @Nullable Numbered latest;
     /**
-     * Pairs of a node and the number of conditions that it has met, in one cache line. A newer pass replaces a pair.
+     * The checks that nodes have passed: pairs of a node and the number of the conditions that it has met, each in one
+     * cache line. A newer pass replaces a pair.
      */
     private @Nullable Object[] passes = {};
 
     @SuppressWarnings("UnusedVariable") // Keeps the compiler from removing the reads of a prefetch.
     private int prefetched;
 
-    /** Conditions with a number that no others have. */
+    /** A set of conditions with a unique number. */
     public record Numbered(Long number, GroupConditions conditions) {}
 
     /** The first reason why the node cannot run {@code group} of {@code job}, with this syntax; null if it can. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * is cheaper than the index. Immutable.
  */
 public final class Confinement {
-    /** So many nodes are compared one by one, however many members there are. */
+    /** Domains with at most this many nodes are searched node by node, however many members there are. */
     private static final int FEW_NODES = 64;
 
     private final Domains domains;
@@ -25,11 +25,11 @@ public final class Confinement {
 
     /** Why the gang is kept in these domains. */
     public enum Cause {
-        /** To find out whether it fits there. The reasons of other nodes are not needed. */
+        /** A trial checks whether the gang fits there. The reasons of other nodes are not needed. */
         TRIAL(ReasonCode.TOPOLOGY_NOT_TRIED),
         CHOICE(ReasonCode.TOPOLOGY_NOT_CHOSEN),
         MEMBERS(ReasonCode.TOPOLOGY_NOT_OF_MEMBERS),
-        /** It fits nowhere, and this is where it comes closest. */
+        /** The gang fits nowhere, and comes closest in these domains. */
         MOST_ROOM(ReasonCode.TOPOLOGY_NOT_ROOMIEST);
 
         @SuppressWarnings("ImmutableEnumChecker") // A code never changes.

@@ -97,8 +97,8 @@ final class CsiVolumes {
     }
 
     /**
-     * Whether several allocations may write it: the requested access mode decides, or without one the modes of the
-     * volume.
+     * Whether several allocations may write the volume. The requested access mode decides, or the modes of the volume
+     * if none is requested.
      */
     static boolean isShared(Volume volume, VolumeAsk request) {
         if (!request.accessMode().isEmpty()) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param factor its size in the smallest unit of that quantity
  */
 record DeviceUnit(Quantity measures, BigDecimal factor) {
-    /** For a number without a unit. */
+    /** The unit of a plain number. */
     static final DeviceUnit NONE = new DeviceUnit(Quantity.COUNT, BigDecimal.ONE);
 
     private static final Map<String, DeviceUnit> BY_NAME = all(); // look-up only, never iterated

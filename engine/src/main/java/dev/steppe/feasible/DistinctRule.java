@@ -97,7 +97,7 @@ interface DistinctRule {
             return Objects.equals(property.valueOn(node.node()), property.valueOn(other.node()));
         }
 
-        /** 1 if the text is empty; -1 if it is not a number. */
+        /** The limit of allocations that the text states; 1 if it is empty, -1 if it is not a number. */
         static int mostOf(String text) {
             if (text.isEmpty()) {
                 return 1;

@@ -99,19 +99,19 @@ final class DistinctRules implements LiveVisitor {
         return unmet(node) == null;
     }
 
-    /** The first reason why it cannot, or null. */
+    /** The first reason why the node cannot take another allocation, or null. */
     @Nullable
     CodedReason refusal(NodeRow node) {
         DistinctRule rule = unmet(node);
         return rule == null ? null : rule.reason(node);
     }
 
-    /** All reasons why it cannot. */
+    /** All reasons why the node cannot take another allocation. */
     List<CodedReason> refusals(NodeRow node) {
         return allUnmet(node).stream().map(rule -> rule.reason(node)).toList();
     }
 
-    /** All rules by which it cannot. */
+    /** All rules that forbid another allocation on the node. */
     List<DistinctRule> allUnmet(NodeRow node) {
         count();
         return inOrder.stream().filter(rule -> !rule.admits(node)).toList();
@@ -148,7 +148,10 @@ final class DistinctRules implements LiveVisitor {
         isCounted = true;
     }
 
-    /** Either allocation of a move may be the one that stays, so each value of theirs is used, but only once. */
+    /**
+     * Counts a value once if both allocations of a move have it. Either may be the allocation that stays, so the values
+     * of both count as used.
+     */
     private void discountPairs(ProposedRows now) {
         List<JobMoves.Pair> pairs = MovesUnderWay.ofJob(now.view(), job.key()).pairs();
         for (int i = 0; i < pairs.size(); i++) {

@@ -26,7 +26,10 @@ final class FamilyVerdictCache {
     private final List<List<String>> equations = new ArrayList<>(0);
     private int[] firstUnmet = new int[0];
 
-    /** {@code families} are those for the {@link GroupConditions#sharedTargets} of the conditions. */
+    /**
+     * An empty cache; {@code families} must be the families for the {@link GroupConditions#sharedTargets} of the
+     * conditions.
+     */
     FamilyVerdictCache(GroupConditions conditions, NodeFamilies families) {
         this.families = families;
         this.conditions = conditions;
@@ -99,7 +102,10 @@ final class FamilyVerdictCache {
         }
     }
 
-    /** The same with unique requirements; {@code shared} is the result of {@link #shared}. */
+    /**
+     * Position of the first requirement that the node does not meet, including unique ones; {@code shared} is the
+     * result of {@link #shared}.
+     */
     int all(int shared, Node node) {
         for (int position : unique) {
             if (position >= shared) {

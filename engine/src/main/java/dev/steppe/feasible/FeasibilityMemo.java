@@ -24,7 +24,7 @@ public final class FeasibilityMemo {
     private final Map<Requirements, FamilyVerdictCache> byRequirements =
             new HashMap<>(); // look-up only, never iterated
     private final JobTemplateCache<FamilyVerdictCache> byTemplate = new JobTemplateCache<>();
-    /** The least recently used first. */
+    /** The families for each list of targets, the least recently used first. */
     private final Map<@Nullable List<String>, NodeFamilies> byTargets = new LinkedHashMap<>(16, 0.75f, true);
 
     private final NodePartitions partitions = new NodePartitions(target -> NodeTarget.of(target)::valueOn);
@@ -46,7 +46,7 @@ public final class FeasibilityMemo {
         this(setsMax, PluginChecks.installed());
     }
 
-    /** The same with other checks than the installed ones. */
+    /** A memo with these checks in place of the installed checks. */
     public FeasibilityMemo(int setsMax, PluginChecks checks) {
         this(setsMax, checks.all());
     }
@@ -69,7 +69,7 @@ public final class FeasibilityMemo {
         return new GroupFeasibility(view, partitions, volumeNodes, verdicts, constraintsOf(job, group, view));
     }
 
-    /** The same for the members of a gang that are kept in some domains of the view. */
+    /** Feasibility of the nodes of {@code view} for the members of a gang that are confined to some domains. */
     public GroupFeasibility of(Job job, TaskGroup group, StateView view, Confinement confinement) {
         FamilyVerdictCache verdicts = verdictsOf(job, group, ConditionParser.in(view::follows));
         PlacementConstraints own = new PlacementConstraints(job, group, neighbourChecks, confinement);

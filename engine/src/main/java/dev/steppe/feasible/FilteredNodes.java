@@ -48,7 +48,9 @@ public final class FilteredNodes {
         }
     }
 
-    /** Only the feasible ones of these nodes, which ascend, as if there were no other candidates. */
+    /**
+     * A copy with only the feasible nodes among {@code ordinals}, which ascend, as if there were no other candidates.
+     */
     FilteredNodes among(int[] ordinals) {
         FilteredNodes few = new FilteredNodes(cohorts);
         few.admit(Arrays.stream(ordinals)

@@ -19,7 +19,7 @@ final class FleetCensus {
     /** The cohort of a node that is not ready. */
     static final int NONE = -1;
 
-    /** Each survey lists up to all nodes. */
+    /** The most surveys that are cached, since each may list all nodes. */
     private static final int SURVEYS_MAX = 32;
 
     private final NodeFamilies families;
@@ -82,12 +82,12 @@ final class FleetCensus {
         return survey;
     }
 
-    /** Surveys refer to the requirements of jobs; the cohorts stay. */
+    /** Discards the surveys, which refer to the requirements of jobs. The cohorts stay. */
     void forgetSurveys() {
         surveys.clear();
     }
 
-    /** Reads columns, and the rows only of nodes whose family is not known. */
+    /** Sorts the ready nodes into cohorts. Reads columns, and the rows only of nodes whose family is not known. */
     private Cohorts count(StateView view) {
         List<Cohort> all = new ArrayList<>();
         Long2ObjectHashMap<Cohort> byKey = new Long2ObjectHashMap<>(); // never iterated

@@ -80,7 +80,7 @@ public final class FleetFeasibility {
         return unmet == FamilyVerdictCache.MET;
     }
 
-    /** Counts so many nodes like that of {@code row}; returns whether they are candidates. */
+    /** Counts {@code nodeCount} nodes with the result of {@code row}; returns whether they are candidates. */
     private boolean add(GroupFeasibility group, NodeRow row, int unmet, int nodeCount) {
         poolNodeCount += group.isInPool(row.node()) ? nodeCount : 0;
         if (GroupConditions.isOfCandidates(unmet)) {
@@ -97,7 +97,10 @@ public final class FleetFeasibility {
         return true;
     }
 
-    /** Requirements on properties that differ within a class do not decide about classes. */
+    /**
+     * Records the verdict for a class. Requirements on properties that differ within a class do not decide about
+     * classes.
+     */
     private void count(int nodeClass, int unmet, GroupConditions conditions) {
         boolean isJobMet = unmet >= conditions.groupFrom();
         if (!conditions.jobEscapes()) {
@@ -135,7 +138,7 @@ public final class FleetFeasibility {
         return seenByJob;
     }
 
-    /** Those of them with a node that satisfies the constraints. */
+    /** The classes among {@link #seenByJob} with a node that satisfies the job's constraints. */
     BitSet metForJob() {
         return metForJob;
     }
@@ -145,7 +148,7 @@ public final class FleetFeasibility {
         return seenByGroup;
     }
 
-    /** Those of them with a node that meets the requirements. */
+    /** The classes among {@link #seenByGroup} with a node that meets the group's requirements. */
     BitSet metForGroup() {
         return metForGroup;
     }

@@ -43,7 +43,7 @@ public final class GroupConditions {
         return of(job, group, ConditionParser.NEWEST, List.of());
     }
 
-    /** The same with the syntax that the state uses. */
+    /** The requirements of {@code group} of {@code job}, with the syntax that the state uses. */
     public static GroupConditions of(Job job, TaskGroup group, ConditionParser conditionParser) {
         return of(job, group, conditionParser, List.of());
     }
@@ -158,7 +158,7 @@ public final class GroupConditions {
     /**
      * Whether an allocation that is on the node may stay there under this version of the group. It holds its devices
      * and ports, and its drivers have started it, so a probe that misses them now is no reason to replace it. Nor is an
-     * outage of Consul or a driver, which takes the attributes that a constraint has read.
+     * outage of Consul or a driver, which removes the attributes that a constraint has read.
      *
      * @param own the version that the allocation runs; null if it is no longer stored
      */
@@ -236,7 +236,7 @@ public final class GroupConditions {
         return jobEscapes;
     }
 
-    /** The same for the group's requirements. */
+    /** Whether the group's requirements may have different results for nodes of one class. */
     boolean groupEscapes() {
         return groupEscapes;
     }

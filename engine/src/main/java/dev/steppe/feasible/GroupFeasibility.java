@@ -114,7 +114,10 @@ public final class GroupFeasibility {
         return onlyNodes;
     }
 
-    /** The same for the allocation in {@link #use}, which may also need a rare host volume or a small domain. */
+    /**
+     * Like {@link #onlyNodes}, for the allocation in {@link #use}, which may also need a rare host volume or a small
+     * domain.
+     */
     public int @Nullable [] onlyNodesOfAllocation() {
         Confinement confinement = placementConstraints.confinement();
         int[] named = onlyNodes();
@@ -273,7 +276,7 @@ public final class GroupFeasibility {
         return named == null ? null : Arrays.stream(named).sorted().toArray();
     }
 
-    /** The same as {@link #unmet} for the nodes of the row's family that are no {@link #exceptions}. */
+    /** The result of {@link #unmet} for the nodes of the row's family that are not among the {@link #exceptions}. */
     int unmetInFamily(NodeRow row) {
         return Math.min(shared(row), cache.firstUnique());
     }

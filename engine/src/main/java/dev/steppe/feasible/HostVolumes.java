@@ -75,7 +75,7 @@ final class HostVolumes {
         return request.readOnly() ? READER : WRITER;
     }
 
-    /** The reader mode exists with and without the suffix {@code -only}. */
+    /** Whether two access modes are the same. The reader mode exists with and without the suffix {@code -only}. */
     private static boolean isSame(String left, String right) {
         return left.equals(right) || (left.startsWith("single-node-reader") && right.startsWith("single-node-reader"));
     }

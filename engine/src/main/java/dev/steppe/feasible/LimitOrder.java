@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * B and C wait for V too. If V held 1 beside other work of 3, and were evicted for A alone, the sum would be 4.
  */
 final class LimitOrder {
-    /** An answer names so many holders of a limit. With all, a gang that evicts a gang would cost their product. */
+    /**
+     * The most holders of a limit that one result names. With all holders, a gang that evicts a gang would cost the
+     * product of their sizes.
+     */
     private static final int NAMED_MAX = 16;
 
     private final StateView view;
@@ -41,7 +44,7 @@ final class LimitOrder {
     /** The most that could run at once if only heirs waited. */
     private NamedAmounts concurrent;
 
-    /** {@code awaitedFrom}: the first allocation that may have been placed in the room of this holder. */
+    /** A holder of a limit; {@code awaitedFrom} is the first allocation that may have been placed in its room. */
     private record Holder(AllocationId id, AllocationId awaitedFrom) {}
 
     /** Reads all allocations that are shutting down. */
@@ -81,7 +84,10 @@ final class LimitOrder {
         }
     }
 
-    /** The replacement of a disconnected allocation may have started beside it. */
+    /**
+     * The heir of a holder; null if it has none. The replacement of a disconnected allocation is no heir, since it may
+     * have started beside that allocation.
+     */
     private static @Nullable AllocationId heirOf(History history) {
         return history.preemptedBy() != null || !history.states().isEmpty() ? history.preemptedBy() : history.next();
     }

@@ -30,7 +30,7 @@ public final class MemberValues {
     private final NodeTarget attribute;
     private final List<String> values;
 
-    /** Of the members for which {@code isStopped} is false. Reads all allocations of the job. */
+    /** The values of the live members for which {@code isStopped} is false. Reads all allocations of the job. */
     public MemberValues(JobVersion job, VerifyView view, Predicate<AllocationId> isStopped) {
         attribute = NodeTarget.of(Topology.of(job.spec()).attribute());
         SortedMap<String, Long> weights = new TreeMap<>();
@@ -47,7 +47,7 @@ public final class MemberValues {
                 .toList();
     }
 
-    /** Null if no member is on a node with the attribute. */
+    /** The main value; null if no member is on a node with the attribute. */
     public @Nullable String main() {
         return values.isEmpty() ? null : values.get(0);
     }

@@ -35,7 +35,10 @@ record NeighbourRules(List<NeighbourCheck> checks, Job job, TaskGroup group) {
         return null;
     }
 
-    /** Nothing for an allocation of a purged job, which is about to be stopped. The job of a dry run is not stored. */
+    /**
+     * The allocation as an {@link Assignment}; nothing if its job was purged, since it is about to be stopped. The job
+     * of a dry run is not stored, and is taken from this record.
+     */
     private Stream<Assignment> described(Allocation live, VerifyView view) {
         Allocation.Slot slot = live.slot();
         JobVersion version = view.jobVersion(

@@ -40,7 +40,7 @@ final class NodeFamilies {
     private int fleet;
     private int tidyFleet; // the last one from which outdated registrations were removed
 
-    /** What the nodes of one family share; {@code values}: those of the targets, or the computed class. */
+    /** What the nodes of one family share; {@code values} are the values of the targets, or the computed class. */
     private record Traits(
             Object values,
             String datacenter,
@@ -55,7 +55,10 @@ final class NodeFamilies {
 
     private record DeviceModel(String id, SortedMap<String, String> attributes, long healthyCount) {}
 
-    /** {@code targets}: null if the requirements may read any, so that a family lies within a computed class. */
+    /**
+     * Families by these targets, which are null if the requirements may read any; a family then lies within a computed
+     * class.
+     */
     NodeFamilies(@Nullable List<String> targets) {
         this.targets =
                 targets == null ? null : targets.stream().map(NodeTarget::of).toList();
@@ -90,8 +93,8 @@ final class NodeFamilies {
     }
 
     /**
-     * Lets go of all requirements, and of the registrations that {@code newest} no longer has. False if most families
-     * must have lost their nodes, so that new numbers take less memory.
+     * Releases all requirements, and the registrations that {@code newest} no longer has. Returns false if most
+     * families must have lost their nodes, so that numbering them anew takes less memory.
      */
     @SuppressWarnings("ReferenceEquality") // A new registration of a node is a different object.
     boolean keepOnlyNodesOf(StateView newest) {
@@ -216,7 +219,7 @@ final class NodeFamilies {
                 group.instances().stream().filter(DeviceGroup.Instance::healthy).count());
     }
 
-    /** Addresses differ from node to node; their aliases do not. */
+    /** The network without its addresses, which differ from node to node; their aliases do not. */
     private static NodeNetwork withoutNumbers(NodeNetwork network) {
         List<NodeNetwork.Address> names = new ArrayList<>();
         for (NodeNetwork.Address address : network.addresses()) {

@@ -195,7 +195,7 @@ interface NodeRequirement {
             return null;
         }
 
-        /** If the check throws, each node is checked. */
+        /** Whether the check has to run for each node; true also if the check throws. */
         static boolean isUnique(FeasibilityCheck check) {
             try {
                 return check.isUnique();

@@ -32,7 +32,9 @@ public final class PlacementConstraints {
         this(job, group, List.of(), null);
     }
 
-    /** The same with checks of the embedder, which only planners run, and perhaps with a confinement. */
+    /**
+     * The requirements with the embedder's checks, which only planners run, and with a confinement unless that is null.
+     */
     PlacementConstraints(Job job, TaskGroup group, List<NeighbourCheck> checks, @Nullable Confinement confinement) {
         this.confinement = confinement;
         neighbourRules = checks.isEmpty() ? null : new NeighbourRules(checks, job, group);
@@ -97,8 +99,8 @@ public final class PlacementConstraints {
     }
 
     /**
-     * The same for another ordinal with the same rows, if the caller reports every {@link #change} of them. Does not
-     * count the rows again; do not call {@link #use} after this.
+     * Like {@link #use} for another ordinal with the same rows, if the caller reports every {@link #change} of them.
+     * Does not count the rows again; do not call {@link #use} after this.
      */
     public void useAgain(ProposedRows rows, int ordinal) {
         volumes.use(rows, ordinal);

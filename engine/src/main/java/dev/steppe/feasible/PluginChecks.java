@@ -71,8 +71,8 @@ public record PluginChecks(List<FeasibilityCheck> all) {
     }
 
     /**
-     * The ordinals of the node's family if the other checks refuse each of its nodes, whichever a planner lets stand
-     * for all; otherwise none. Reads every node.
+     * The ordinals of the node's family if the checks that are not unique refuse every node in it, and so whichever
+     * node a planner checks for the whole family; otherwise none. Reads every node.
      */
     public BitSet refusedFamily(NodeRow node, Job job, TaskGroup group, StateReads state) {
         NodeFamilies families = new NodeFamilies(null);
@@ -96,7 +96,7 @@ public record PluginChecks(List<FeasibilityCheck> all) {
         return all.stream().map(check -> new NodeRequirement.Added(check, job, group));
     }
 
-    /** The same checks as one that runs for each node, whatever they declare. */
+    /** These checks combined into one check that runs for each node, whatever they declare. */
     public PluginChecks forEachNode() {
         return new PluginChecks(Stream.concat(Stream.of(new ForEachNode(this)), ofNeighbours(all).stream())
                 .toList());

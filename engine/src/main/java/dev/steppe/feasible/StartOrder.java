@@ -46,7 +46,10 @@ public final class StartOrder {
     public static final long UNHEARD_WAIT_MS = 600_000;
 
     private static final int WHOLE_DEVICE = 1_000;
-    /** So many rows of a job are skipped in the time that it takes to find and index one that is shutting down. */
+    /**
+     * The number of a job's rows that are skipped in the time that it takes to find and index one row that is shutting
+     * down.
+     */
     private static final int ROWS_PER_SHUTDOWN = 8;
 
     private final StateView view;
@@ -58,9 +61,9 @@ public final class StartOrder {
     private int jobRowBudget;
 
     private @Nullable NodeShutdowns lastNode;
-    private @Nullable LimitOrder limitOrder; // null until an allocation with limits asks
+    private @Nullable LimitOrder limitOrder; // null until an allocation with limits needs it
 
-    /** A canary runs beside the allocation whose name it has. */
+    /** The name of an allocation. A canary counts separately, since it runs beside the allocation whose name it has. */
     private record Name(JobKey job, String group, int ordinal, boolean isCanary) {}
 
     /**
@@ -75,7 +78,7 @@ public final class StartOrder {
     }
 
     private record SharedDevice(String group, List<String> instances) {
-        /** Thousandths. */
+        /** The allocation's share of the device, in thousandths. */
         long shareOf(Allocation row) {
             return row.held().devices().stream()
                     .filter(device ->
@@ -147,7 +150,10 @@ public final class StartOrder {
                 : List.copyOf(before);
     }
 
-    /** Whether it is shutting down, and a report of its end can be expected, or its client will end it unasked. */
+    /**
+     * Whether the allocation is shutting down, and either a report of its end can be expected or its client will end it
+     * by itself.
+     */
     private boolean isAwaited(@Nullable Allocation row) {
         if (row == null || !row.isShuttingDown()) {
             return false;
@@ -185,7 +191,7 @@ public final class StartOrder {
         }
     }
 
-    /** False if it may have been stopped or lost before its start. */
+    /** Whether the allocation is known to have started; false if it may have been stopped or lost before its start. */
     private static boolean hasRun(Allocation row) {
         return row.status().health() == Allocation.Health.HEALTHY
                 || row.status().client() == Allocation.ClientStatus.FAILED;
@@ -231,7 +237,10 @@ public final class StartOrder {
         return shutdowns;
     }
 
-    /** True in the common case: of what counts, {@code rows} hold only memory, and the node has as much free. */
+    /**
+     * Whether the new allocations surely fit beside {@code rows}. True in the common case: of the resources that count,
+     * the rows hold only memory, and the node has as much free.
+     */
     private boolean fitsBeside(int ordinal, List<Allocation> rows) {
         long spareMb = view.freeMemoryMb(ordinal);
         for (Allocation row : rows) {
@@ -281,9 +290,9 @@ public final class StartOrder {
     }
 
     /**
-     * New allocations get a resource in the order of their placement. An earlier one counts even while it waits: it may
-     * start at any time, and the start of a later one is not known before its report. It shares its amount with its
-     * victims and its predecessor, beside which it never runs.
+     * Adds the new allocations that lack one resource, which they get in the order of their placement. An earlier
+     * allocation counts even while it waits: it may start at any time, and the start of a later one is not known before
+     * its report. It shares its amount with its victims and its predecessor, beside which it never runs.
      *
      * @param spare what would be left if all of them ran at once; negative if that is too much
      */
@@ -331,7 +340,7 @@ public final class StartOrder {
         }
     }
 
-    /** Adds those that still write a CSI volume, on whatever node, unless several may write it. */
+    /** Adds the stopped allocations that still write a CSI volume, on any node, unless several may write it. */
     private void addWriters(Allocation row, VolumeAsk request, String source, Set<AllocationId> before) {
         String namespace = row.slot().job().namespace();
         for (Volume volume : view.volumes()) {

@@ -38,7 +38,7 @@ public final class SubmissionRules {
         return check(job, null, new ValidJobs());
     }
 
-    /** The same for a job that replaces {@code stored}, whose conditions and time zone it may keep. */
+    /** The rules that a job violates which replaces {@code stored}, whose conditions and time zone it may keep. */
     static List<JobProblem> check(Job job, @Nullable Job stored) {
         return check(job, stored, new ValidJobs());
     }
@@ -84,7 +84,10 @@ public final class SubmissionRules {
         return violation.isEmpty() ? "" : "has a " + key + " that " + violation;
     }
 
-    /** Why a {@link Topology} cannot have this attribute, to go on after the name of its field; empty if it can. */
+    /**
+     * Why a {@link Topology} cannot have this attribute, as the text that follows the name of its field; empty if it
+     * can.
+     */
     public static String whyNoAttribute(String attribute) {
         return attribute.isEmpty()
                 ? "is empty; name an attribute, such as ${meta.rack}"
@@ -155,7 +158,7 @@ public final class SubmissionRules {
         return problems;
     }
 
-    /** Empty if the job is not periodic. */
+    /** The job's time zone; empty if the job is not periodic. */
     private static String timeZoneOf(Job job) {
         Lineage.Periodic periodic = job.lineage().periodic();
         return periodic == null ? "" : periodic.timeZone();
@@ -166,7 +169,10 @@ public final class SubmissionRules {
         return refusal(job, stored, new ValidJobs());
     }
 
-    /** The same, faster for jobs like one in {@code valid}, which only this method may fill. */
+    /**
+     * Like {@link #refusal(Job, Job)}, but faster for jobs that resemble a job in {@code valid}, which only this method
+     * may fill.
+     */
     public static String refusal(Job job, @Nullable Job stored, ValidJobs valid) {
         List<JobProblem> problems = check(job, stored, valid);
         if (problems.isEmpty()) {

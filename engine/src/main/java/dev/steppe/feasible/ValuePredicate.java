@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** An operator with a prepared right side ({@code engine/docs/jobs/constraints.md#operators}). */
 @FunctionalInterface
 interface ValuePredicate {
-    /** A list or a bound that is longer has a prepared form of some kilobytes. */
+    /**
+     * The longest right side whose prepared form is held strongly. A longer list or bound takes some kilobytes when
+     * prepared.
+     */
     int PINNED_MAX_CHARS = 64;
 
     /** Whether the operator holds for this left side. */

@@ -35,7 +35,7 @@ record Version(List<Long> segments, List<String> suffix, boolean isPrerelease) {
             "rc",
             "snapshot",
             "unstable");
-    /** Letters that mark one directly after the segments and before a number: {@code 1.0b2}. */
+    /** Letters that mark a prerelease if they are directly after the segments and before a number: {@code 1.0b2}. */
     private static final String BEFORE_RELEASE_LETTERS = "abm";
 
     private static final String SEPARATORS = "-_.~";

@@ -38,7 +38,10 @@ final class VolumeContext {
         return requestsOf(allocation, proposal.view());
     }
 
-    /** The same with the versions of {@code view}. */
+    /**
+     * The volume requests of an allocation's group by the versions in {@code view}; null if the version or group is
+     * gone.
+     */
     static @Nullable List<VolumeAsk> requestsOf(Allocation allocation, VerifyView view) {
         Allocation.Origin origin = allocation.origin();
         JobVersion version = view.jobVersion(allocation.slot().job(), origin.jobCreateIndex(), origin.jobVersion());

@@ -27,7 +27,7 @@ final class WeakPredicate implements ValuePredicate {
         return predicate.accepts(left);
     }
 
-    /** Does what the garbage collector does. */
+    /** Drops the prepared form, as the garbage collector may. */
     void drop() {
         prepared.clear();
     }

@@ -20,12 +20,12 @@ public record AccountScope(@Nullable String quota, List<String> amounts, List<St
         limits = List.copyOf(limits);
     }
 
-    /** A quota alone. */
+    /** The scope of a quota alone. */
     public static AccountScope ofQuota(String quota) {
         return new AccountScope(quota, List.of(), List.of());
     }
 
-    /** One limit alone. */
+    /** The scope of one limit alone. */
     public static AccountScope ofLimit(String limit) {
         return new AccountScope(null, List.of(), List.of(limit));
     }

@@ -31,12 +31,12 @@ final class AmountTerm {
         nodes = attempt.nodes();
     }
 
-    /** Null if only CPU and memory count for the group. */
+    /** The term for the group; null if only CPU and memory count for it. */
     static @Nullable AmountTerm of(TaskGroup group, NamedAmounts need, GroupTerms.Attempt attempt) {
         return need.isEmpty() && !group.scoresDisk() ? null : new AmountTerm(group, need, attempt);
     }
 
-    /** The plan has changed on the node. */
+    /** Discards the cached amounts of a node that the plan has changed. */
     void forget(int ordinal) {
         changed.remove(ordinal);
     }

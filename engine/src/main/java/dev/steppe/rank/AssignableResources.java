@@ -34,10 +34,13 @@ final class AssignableResources {
     private final GroupTerms.Attempt attempt;
     private final @Nullable FragmentTerm fragments;
     private final @Nullable AmountTerm amounts;
-    /** By the name of the amount, so that a refused node allocates nothing. */
+    /** The refusal for each named amount, cached so that a refused node allocates nothing. */
     private final Map<String, NodeOffer> missingAmounts;
 
-    /** {@code fragments} knows the free devices of all nodes; null = not available. */
+    /**
+     * The needs of one group; {@code fragments} knows the free devices of all nodes, and is null if it is not
+     * available.
+     */
     AssignableResources(
             JobVersion version,
             TaskGroup group,
@@ -90,7 +93,9 @@ final class AssignableResources {
         return free != null && needs.outnumbers(free);
     }
 
-    /** Null if the group requests no device, or the plan has changed the node. */
+    /**
+     * The node's free devices from the cache; null if the group requests no device, or the plan has changed the node.
+     */
     private @Nullable DeviceCapacity cachedDevicesOn(int ordinal) {
         return needs.requestsDevices()
                 ? attempt.nodes().freeDevices().on(attempt.rows().row(ordinal).node(), ordinal, attempt.proposal())

@@ -1,8 +1,9 @@
 package dev.steppe.rank;
 
 /**
- * Maps free amounts to steps of a capacity: step {@code s} begins at {@code s² / 4096} of it. Steps are fine where
- * little is free, as small differences matter most there, and coarse on nearly empty nodes. Stateless, any thread.
+ * Maps free amounts to steps of a capacity: step {@code s} begins at {@code s² / 4096} of the capacity. Steps are fine
+ * where little is free, as small differences matter most there, and coarse on nearly empty nodes. Stateless, any
+ * thread.
  */
 final class CapacityScale {
     /** Number of steps; the last step begins just below an empty node. */

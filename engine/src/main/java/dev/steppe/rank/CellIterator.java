@@ -14,8 +14,8 @@ final class CellIterator {
 
     private final byte[] passedColumns = new byte[STEPS]; // by row, for passedRows: the last cell that was passed
     private long passedRows;
-    private long openRows; // that may have further cells
-    private long columns; // with enough memory
+    private long openRows; // rows that may have further cells
+    private long columns; // the columns with enough memory
     private boolean isEmptiestFirst;
     private int corner;
     private double cpuWeight;

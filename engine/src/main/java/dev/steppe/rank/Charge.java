@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** What allocations take from accounts: from one quota, and from the limits of the region. */
 public record Charge(Usage ofQuota, NamedAmounts ofLimits) {
-    /** Nothing. */
+    /** The empty charge. */
     public static final Charge NONE = new Charge(Usage.NONE, NamedAmounts.NONE);
 
-    /** Of an allocation with these amounts and parts, to the quota of its own namespace. */
+    /**
+     * The charge of an allocation with these amounts and parts, to the limits and to the quota of its own namespace.
+     */
     public static Charge of(Resources resources, Held held) {
         return new Charge(Usage.of(resources, held), held.limits());
     }

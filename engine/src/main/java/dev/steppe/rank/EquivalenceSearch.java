@@ -33,7 +33,7 @@ final class EquivalenceSearch {
     private int bestScore;
     private @Nullable EquivalentNodes bestEquivalentNodes; // null = none, or a penalised node
 
-    /** {@code preferences}: null if the group has none. */
+    /** A search for the group of {@code terms}; {@code preferences} is null if the group has none. */
     EquivalenceSearch(GroupTerms terms, NodeSearch nodes, NodeMarks marks, @Nullable PreferenceTerms preferences) {
         this.terms = terms;
         this.nodes = nodes;
@@ -133,7 +133,10 @@ final class EquivalenceSearch {
         }
     }
 
-    /** Tells the classes that parts have joined which of their nodes have allocations. */
+    /**
+     * Updates the classes after parts have moved between them: reports each moved node with allocations to its new
+     * class.
+     */
     private void followMoves(ScoreClasses of) {
         addNewClasses(of);
         IntArrayList marked = marks.marked();

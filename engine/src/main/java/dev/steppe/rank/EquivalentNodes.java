@@ -33,12 +33,12 @@ final class EquivalentNodes implements CandidateEvaluator {
     private int best;
     private int bestScore;
 
-    // Of a class with few nodes.
+    // The state of a deferred scan, for a class with few nodes.
     private boolean isPutOff;
     // The highest GroupTerms.rank of the nodes that may be available, which no change of a spread affects.
     private int unusedRankMax = FitScore.MAX;
     private int occupiedRankMax = FitScore.MAX;
-    private int beatenRank; // in this scan, a node without allocations has lost with it
+    private int beatenRank; // a rank with which a node without allocations has lost in this scan
     private boolean isBounded;
     private int boundStamp;
     private int scoreAtMost;
@@ -104,8 +104,8 @@ final class EquivalentNodes implements CandidateEvaluator {
     }
 
     /**
-     * Must precede {@link #compare} for each allocation. Returns whether that would scan the nodes; it is then needed
-     * only if they {@link #mayReach} the best score of the others.
+     * Returns whether {@link #compare} would scan the nodes; must precede it for each allocation. A scan is needed only
+     * if the nodes {@link #mayReach} the best score of the other classes.
      */
     boolean deferScan() {
         if (scoreClass == null) {
@@ -131,7 +131,7 @@ final class EquivalentNodes implements CandidateEvaluator {
         return isPutOff;
     }
 
-    /** While the scan is {@link #deferScan}: no node has a higher score. */
+    /** An upper bound of the nodes' scores while the scan is {@linkplain #deferScan deferred}. */
     int scoreAtMost() {
         return scoreAtMost;
     }

@@ -34,7 +34,7 @@ final class ExactSearch {
     private final NodeMarks marks;
     private final VectorRequest request;
     private final long groupNumber;
-    /** Nodes of the last search that have more allocations of the group than their vectors say. */
+    /** The nodes of the last search that have more allocations of the group than their vectors record. */
     private final IntArrayList uncounted = new IntArrayList();
     /** Nodes that may exceed the bounds of their boxes. */
     private final IntArrayList singles = new IntArrayList();
@@ -42,8 +42,8 @@ final class ExactSearch {
     private boolean refusesGpuNodes;
     private int from;
     private int to;
-    private int best; // of the current range
-    private int bestScore; // of all ranges
+    private int best; // the best node of the current range
+    private int bestScore; // the best score of all ranges
 
     ExactSearch(GroupTerms terms, NodeSearch nodes, NodeMarks marks, VectorRequest request) {
         this.terms = terms;

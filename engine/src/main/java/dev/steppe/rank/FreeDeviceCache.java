@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class FreeDeviceCache {
     private @Nullable Entry[] byOrdinal = {};
 
-    /** {@code liveMark}: see {@link StateView#liveMarkOn}. */
+    /** The free devices of a node; for {@code liveMark}, see {@link StateView#liveMarkOn}. */
     private record Entry(Node node, Object liveMark, DeviceCapacity free) {}
 
     /** Lets go of the rows that it has read. */
@@ -23,7 +23,7 @@ final class FreeDeviceCache {
         Arrays.fill(byOrdinal, null);
     }
 
-    /** Read-only; null if the plan has changed the node. */
+    /** The node's free devices, read-only; null if the plan has changed the node. */
     @SuppressWarnings("ReferenceEquality") // An equal node in another object only costs another read.
     @Nullable
     DeviceCapacity on(Node node, int ordinal, ProposedState proposal) {

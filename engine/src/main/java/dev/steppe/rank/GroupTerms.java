@@ -167,8 +167,8 @@ final class GroupTerms implements NodeSearch.Judge {
     }
 
     /**
-     * Must precede {@link #scoreAtMost} for each request. Costs one or two evaluations of the preferences for each
-     * part.
+     * Computes the bounds of the preferences, which must precede {@link #scoreAtMost} for each request. Costs one or
+     * two evaluations of the preferences for each part.
      *
      * @param exceptions receives the nodes that may exceed the bounds; a node may repeat
      */
@@ -193,7 +193,7 @@ final class GroupTerms implements NodeSearch.Judge {
 
     /**
      * The score of a node without a penalty that has this {@link #rank}, and the affinities and spreads of the node at
-     * {@code ordinal}. {@link NodeSearch#NO_OPTION} stays what it is.
+     * {@code ordinal}. {@link NodeSearch#NO_OPTION} is returned unchanged.
      */
     int scoreBeside(int ordinal, int rank, boolean hasAllocations) {
         if (rank == NodeSearch.NO_OPTION) {
@@ -267,7 +267,8 @@ final class GroupTerms implements NodeSearch.Judge {
     }
 
     /**
-     * Must precede scoring. Not done at once, since a check of capacity, as for an update in place, needs no counts.
+     * Counts the group's allocations on each node, which must precede scoring. The constructor does not, since a check
+     * of capacity, as for an update in place, needs no counts.
      */
     void countAllocations() {
         if (isCounted) {

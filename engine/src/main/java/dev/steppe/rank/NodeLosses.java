@@ -16,19 +16,19 @@ final class NodeLosses {
     private final long[] losses;
     private final PreemptionSelector.@Nullable Capacity[] capacities;
 
-    /** For nodes below {@code nodeCount}. */
+    /** An empty table for the nodes below {@code nodeCount}. */
     NodeLosses(int nodeCount) {
         losses = new long[nodeCount];
         Arrays.fill(losses, UNKNOWN);
         capacities = new PreemptionSelector.Capacity[nodeCount];
     }
 
-    /** Exact if the node has a {@link #capacity}, else a lower bound; or {@link #UNKNOWN}. */
+    /** The node's loss: exact if the node has a {@link #capacity}, else a lower bound; or {@link #UNKNOWN}. */
     long loss(int ordinal) {
         return losses[ordinal];
     }
 
-    /** Null unless victims were searched. */
+    /** The capacity that preemption makes on the node; null unless its victims were searched. */
     PreemptionSelector.@Nullable Capacity capacity(int ordinal) {
         return capacities[ordinal];
     }

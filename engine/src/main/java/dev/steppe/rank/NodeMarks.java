@@ -31,7 +31,7 @@ final class NodeMarks {
         return marked;
     }
 
-    /** For the preemption of the same group, which clears them itself. */
+    /** The table of losses for the same group's preemption, whose user has to clear it. */
     NodeLosses losses() {
         if (losses == null) {
             losses = new NodeLosses(marks.length);
@@ -51,7 +51,7 @@ final class NodeMarks {
         return (marks[ordinal] & PENALISED) != 0;
     }
 
-    /** One more ({@code more} 1) or one fewer (-1) allocation. */
+    /** Counts one more ({@code more} 1) or one fewer (-1) allocation on the node. */
     void count(int ordinal, int more) {
         set(ordinal, marks[ordinal] + more);
     }

@@ -26,7 +26,7 @@ final class NodeRowCache {
     private int leadingGpuNodeCount; // So many nodes from ordinal 0 on are known to have GPUs.
     private @Nullable StateView view;
 
-    /** Answers for the nodes of this view from now on. */
+    /** Switches the cache to the nodes of this view. */
     void show(StateView next) {
         int nodeCount = next.nodes().nodeCount();
         if (nodeCount > rows.length) {

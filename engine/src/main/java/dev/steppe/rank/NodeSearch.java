@@ -57,7 +57,7 @@ final class NodeSearch {
     private int nearFrom;
     private int nearTo;
     private int bestScore;
-    private long scannedCount; // also of indexes that were discarded
+    private long scannedCount; // includes the visits of indexes that were discarded
 
     /** Scores nodes by more than their fullness. Answers must not change during a search. */
     interface Judge {
@@ -98,7 +98,7 @@ final class NodeSearch {
         this.indexedFrom = indexedFrom;
     }
 
-    /** {@code newParts} reads a node of the columns that are shown. */
+    /** Sets the function that gives the {@link PoolPart} of a node, by its ordinal in the columns that are shown. */
     void readPoolPartsBy(IntFunction<PoolPart> newParts) {
         parts = newParts;
     }
@@ -197,7 +197,10 @@ final class NodeSearch {
                 columns.freeMemoryMb(ordinal));
     }
 
-    /** All nodes of a computed class are in one pool, and have the same devices. */
+    /**
+     * The pool part of the node. It is cached by computed class, whose nodes are all in one pool and have the same
+     * devices.
+     */
     PoolPart poolPartOf(int ordinal) {
         int nodeClass = columns.nodeClass(ordinal);
         if (nodeClass >= partOfClass.length) {
@@ -259,7 +262,7 @@ final class NodeSearch {
         arrange(ordinal);
     }
 
-    /** The same for {@code ordinals}, which must include all nodes that are set aside. */
+    /** Reverts {@link #setAside} for {@code ordinals}, which must include all nodes that are set aside. */
     void takeAllBackIn(IntArrayList ordinals) {
         aside.clear();
         for (int i = 0; i < ordinals.size(); i++) {

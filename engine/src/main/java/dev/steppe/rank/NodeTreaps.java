@@ -14,7 +14,7 @@ final class NodeTreaps {
     /** No node: the root of an empty set. */
     static final int NONE = -1;
 
-    /** In place of a parent. */
+    /** Stored in place of the parent of a node that is still in the queue. */
     private static final int QUEUED = -2;
 
     private static final int LEFT = 0;
@@ -150,7 +150,7 @@ final class NodeTreaps {
         return key(get(node, CLASS), node);
     }
 
-    /** A bijection, so that no two nodes have the same priority. */
+    /** The node's priority in its treap. The hash is a bijection, so no two nodes have the same priority. */
     private static int priority(int node) {
         int mixed = (node ^ (node >>> 16)) * 0x7feb352d;
         mixed = (mixed ^ (mixed >>> 15)) * 0x846ca68b;

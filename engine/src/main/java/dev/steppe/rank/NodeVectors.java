@@ -14,9 +14,9 @@ import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ready nodes in a {@link VectorTree}, by all that decides whether groups of one {@link Layout} fit them and how
- * full they are then. Nodes without a free part of a needed amount or device are left out. Before each search it reads
- * the nodes that have changed since the last. Owned by one {@link NodeVectorsCache}.
+ * The ready nodes in a {@link VectorTree}, indexed by all values that decide whether groups of one {@link Layout} fit
+ * them and how full they are then. Nodes without a free part of a needed amount or device are left out. Before each
+ * search it reads the nodes that have changed since the last. Owned by one {@link NodeVectorsCache}.
  */
 final class NodeVectors {
     // The fields of a vector.
@@ -24,9 +24,12 @@ final class NodeVectors {
     static final int CLASS = 1;
     /** Twice the hash of the pool's name, plus 1 if the node has GPUs. */
     static final int POOL = 2;
-    /** At most the node's allocations of the group that is searched for. */
+    /** A lower bound of the node's number of allocations of the group that is searched for. */
     static final int OWN_COUNT = 3;
-    /** Only keeps nodes together: those before, in and after the planner's shard. */
+    /**
+     * Whether the node is before, in or after the planner's shard. This field only keeps the nodes of a section
+     * together.
+     */
     private static final int SECTION = 4;
 
     private static final int DIMENSIONS = 5;
@@ -34,7 +37,7 @@ final class NodeVectors {
     // The fields of a dimension, from fieldOf on.
     static final int FREE = 0;
     static final int CAPACITY = 1;
-    /** {@link #partOf} the capacity that is free, plus {@link #PART_OFFSET}. */
+    /** The free fraction of the capacity, by {@link #partOf}, plus {@link #PART_OFFSET}. */
     static final int PART = 2;
 
     // The fields of a layout with cores or devices, from partsField on. Devices of all models count together.
@@ -43,12 +46,13 @@ final class NodeVectors {
     static final int WHOLE_DEVICES = 2;
     static final int EMPTIEST_DEVICE = 3;
 
-    /** The {@link #partOf} an amount that is the whole capacity. */
+    /** The result of {@link #partOf} for an amount that is the whole capacity. */
     static final long WHOLE = 1L << 28;
 
     /**
-     * The tree parts values by their ratio. That keeps nearly full nodes away from those with room, and halves the
-     * visits of a linear scale. The offset spares it dividing remainders below a 64th, which few requests fit.
+     * The offset that saves the tree from dividing remainders below a 64th, which few requests fit. The tree divides
+     * values by their ratio. That keeps nearly full nodes away from nodes with room, and halves the visits of a linear
+     * scale.
      */
     static final long PART_OFFSET = WHOLE / 64;
 
@@ -63,7 +67,10 @@ final class NodeVectors {
     private long countedGroup;
     private @Nullable NodeChanges shown;
 
-    /** What groups need. Their scored <em>dimensions</em> are CPU, memory, the named amounts, and perhaps the disk. */
+    /**
+     * The kinds of resources that groups need. Their scored <em>dimensions</em> are CPU, memory, the named amounts, and
+     * perhaps the disk.
+     */
     record Layout(List<String> names, boolean scoresDisk, boolean hasCores, boolean hasDevices) {
         int dimensionCount() {
             return 2 + names.size() + (scoresDisk ? 1 : 0);
@@ -81,7 +88,10 @@ final class NodeVectors {
         tree = new VectorTree(delays());
     }
 
-    /** Pool, section and own count divide first, then the free parts, and class and ordinal last. */
+    /**
+     * The delay of each field: the tree divides by pool, section and own count first, then by the free parts, and by
+     * class and ordinal last.
+     */
     private int[] delays() {
         int[] delays = new int[vector.length];
         Arrays.fill(delays, DIMENSIONS, delays.length, VectorTree.AFTER);

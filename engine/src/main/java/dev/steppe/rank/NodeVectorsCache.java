@@ -30,7 +30,10 @@ final class NodeVectorsCache {
         this.nodes = nodes;
     }
 
-    /** Null if the cache is full of other layouts, and the caller is to scan the fleet this time. */
+    /**
+     * The vectors of the layout; null if the cache is full of other layouts, and the caller is to scan the fleet this
+     * time.
+     */
     @Nullable
     NodeVectors of(NodeVectors.Layout layout) {
         for (int i = all.size() - 1; i >= 0; i--) {

@@ -17,7 +17,7 @@ final class NodesWithoutGpus implements NodeFilter {
         UNDECIDED,
         /** A GPU node has won, and another node had room. */
         ON,
-        /** The other nodes are full, or the group has wishes of its own. */
+        /** The other nodes are full, or the group does not spare GPU nodes, as when it has preferences. */
         OFF
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * The node of one allocation, and what it gets there.
  *
- * @param nodeOrdinal that of the node, whose row is rarely in the processor's cache
+ * @param nodeOrdinal the ordinal of the node, kept here since its row is rarely in the processor's cache
  * @param score mean of all terms (see {@code engine/docs/reference/scoring.md}), in millionths; at most 1,000,000, and
  *     below -1,000,000 where an attribute value has far more than its share of a spread
  * @param resources amounts, including the CPU of reserved cores
@@ -24,7 +24,7 @@ public record PlacementChoice(
         victims = victims.isEmpty() ? List.of() : List.copyOf(victims);
     }
 
-    /** The same choice with more victims. */
+    /** A copy with more victims. */
     public PlacementChoice alsoEvicting(List<Allocation> more) {
         if (more.isEmpty()) {
             return this;

@@ -98,7 +98,7 @@ public final class PlacementSearch {
     private final NodesWithoutGpus withoutGpus;
     private final List<GroupTerms> groups = new ArrayList<>();
     private final List<NodeMarks> spareMarks = new ArrayList<>();
-    private @Nullable GroupTerms latestTerms; // of the last request, as the next one is mostly for the same group
+    private @Nullable GroupTerms latestTerms; // the next request is mostly for the same group
     private @Nullable EquivalenceSearch indexUser; // the search for which the index is arranged
     private GroupTerms.@Nullable Attempt attempt;
 
@@ -296,7 +296,10 @@ public final class PlacementSearch {
         return chooseWithoutGpusFirst(where, filter, terms);
     }
 
-    /** A replacement goes to a GPU node rather than to a node on which its predecessor has failed. */
+    /**
+     * The best node without GPUs, or else the best of all nodes. A replacement goes to a GPU node rather than to a node
+     * on which its predecessor has failed.
+     */
     private @Nullable PlacementChoice chooseWithoutGpusFirst(Wish.Where where, NodeFilter filter, GroupTerms terms) {
         PlacementChoice plain = chooseBest(withoutGpus.among(filter), terms);
         if (plain != null && !where.penalised().contains(rows.id(plain.nodeOrdinal()))) {
@@ -427,7 +430,10 @@ public final class PlacementSearch {
         return capacity == NO_VICTIMS;
     }
 
-    /** The amounts by which the request exceeds the free capacity of the node; all 0 if it lacks something else. */
+    /**
+     * The amounts by which the request exceeds the free capacity of the node; all 0 if the node lacks only something
+     * else, or nothing.
+     */
     public Resources excess(Wish request, int nodeOrdinal) {
         Resources requested = termsOf(request).requestedOn(nodeOrdinal);
         return new Resources(
@@ -483,8 +489,8 @@ public final class PlacementSearch {
     }
 
     /**
-     * The same as counts, at the cost of the nodes that have changed since the last call with this array. Null if
-     * {@link #shortages} is cheaper this time, as for few nodes.
+     * The {@link #shortages} as counts, at the cost of the nodes that have changed since the last call with this array.
+     * Null if {@link #shortages} is cheaper this time, as for few nodes.
      *
      * @param ordinals ascending and never written; another array once the registration of one of its nodes has changed
      * @param except some of these ordinals, which are not counted
@@ -597,7 +603,7 @@ public final class PlacementSearch {
         return nodes.visitedCount();
     }
 
-    /** The caller has looked at so many nodes, which {@link #visitedCount} then includes. */
+    /** Adds nodes that the caller has visited to {@link #visitedCount}. */
     public void countVisits(int count) {
         nodes.countVisits(count);
     }

@@ -55,7 +55,10 @@ final class PreemptionSelector {
         }
     }
 
-    /** The nodes of one lowest priority. The kept bounds do not hold for the nodes that the plan has changed. */
+    /**
+     * The nodes whose lowest allocation priority is the same. The kept bounds do not hold for the nodes that the plan
+     * has changed.
+     */
     private record Tier(VictimSearch search, Resources requested, BitSet members, BitSet changed) {
         /** The next node after {@code previous} whose loss may be {@code lossMax} or less; -1 if there is none. */
         int after(int previous, long lossMax) {
@@ -72,7 +75,7 @@ final class PreemptionSelector {
         }
     }
 
-    /** For a group with {@code needs}; {@code losses} are empty. */
+    /** A selector for a group with {@code needs}; {@code losses} must be empty. */
     PreemptionSelector(VictimSearch search, GroupRequest needs, ProposedState proposal, NodeLosses losses) {
         this.search = search;
         this.needs = needs;
@@ -215,7 +218,8 @@ final class PreemptionSelector {
         }
         // The loss contains only the highest priority of several victims; the others hardly change the term.
         int term = VictimTerm.of(Collections.nCopies(PreemptionLoss.count(loss), PreemptionLoss.highestPriority(loss)));
-        // Planners do not see each other's plans. If the victims leave room for more, all must choose the same.
+        // Planners do not see each other's plans. If the victims leave room for more than one allocation, all planners
+        // must choose the same node.
         long requested = PreemptionLoss.amountOf(terms.requested(), needs.deviceThousandths());
         int from = PreemptionLoss.amount(loss) >= 2 * requested ? 0 : nodes.nearFrom();
         int best = NodeSearch.NONE;

@@ -41,7 +41,7 @@ final class ScoreClasses {
         private int moveCount;
         private int arrivalCount;
 
-        /** Its position among {@link #all}. */
+        /** The position of the class in {@link #all}. */
         int number() {
             return number;
         }
@@ -105,7 +105,7 @@ final class ScoreClasses {
         }
     }
 
-    /** Costs one evaluation of the terms for each part. */
+    /** Sorts all parts into classes, which costs one evaluation of the terms for each part. */
     ScoreClasses(PreferenceTerms preferences) {
         this.preferences = preferences;
         partition = preferences.partition();
@@ -147,7 +147,7 @@ final class ScoreClasses {
         return moved.get(partition.partOfNode(ordinal));
     }
 
-    /** Returns whether the part has moved. */
+    /** Puts the part into the class of its terms; returns whether its class has changed. */
     private boolean sort(int part) {
         if (partition.sizeOf(part) == 0) {
             return false;

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShortageCensus {
     /**
-     * Reading a node into the census costs as much as so many checks of it. While many nodes are outdated, the caller
-     * checks all nodes instead, until that has cost as much as catching up. So rare failures pay for no census.
+     * Reading a node into the census costs as much as this number of checks of the node. While many nodes are outdated,
+     * the caller checks all nodes instead, until that has cost as much as catching up. So rare failures pay for no
+     * census.
      */
     static final int CHECKS_PER_READ = 16;
 
@@ -40,7 +41,7 @@ final class ShortageCensus {
     private final BitSet outdated = new BitSet(); // by position in ordinals
     private @Nullable Counted[] counted = {}; // by position in ordinals
     private @Nullable NodeChanges shown;
-    private long checkCount; // of the caller, since the census was last up to date
+    private long checkCount; // the caller's checks since the census was last up to date
 
     private static final class NodeClassCounts {
         private final SortedMap<CodedReason, Integer> lackingParts = new TreeMap<>();
@@ -59,7 +60,7 @@ final class ShortageCensus {
         }
     }
 
-    /** For the nodes at these ascending ordinals; {@code parts} is null for requests that need none. */
+    /** A census of the nodes at these ascending ordinals; {@code parts} is null for requests that need none. */
     ShortageCensus(int[] ordinals, @Nullable GroupRequest parts) {
         this.ordinals = ordinals;
         this.parts = parts;

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 final class ShortageCensusCache {
     private static final int CENSUSES_MAX = 32;
 
-    /** A node takes up to 170 bytes of a census, so all of them cover the fleet at most so many times. */
+    /**
+     * All censuses together cover the fleet at most this many times, since a node takes up to 170 bytes of a census.
+     */
     private static final int FLEETS_MAX = 4;
 
     private final List<ShortageCensus> all = new ArrayList<>(); // the least recently used first

@@ -9,7 +9,7 @@ public final class ShortageCounts {
     private final SortedMap<CodedReason, Integer> byReason = new TreeMap<>();
     private final SortedMap<String, Integer> byClass = new TreeMap<>();
 
-    /** Without nodes. */
+    /** Counts that begin with no nodes. */
     public ShortageCounts() {}
 
     /** Begins with copies of these counts. */
@@ -28,12 +28,12 @@ public final class ShortageCounts {
         }
     }
 
-    /** By their first reason. Read-only. */
+    /** The numbers of nodes by their first reason. Read-only. */
     public SortedMap<CodedReason, Integer> byReason() {
         return byReason;
     }
 
-    /** By node class; nodes without a class are not counted. Read-only. */
+    /** The numbers of nodes by node class; nodes without a class are not counted. Read-only. */
     public SortedMap<String, Integer> byClass() {
         return byClass;
     }

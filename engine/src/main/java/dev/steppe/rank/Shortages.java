@@ -21,12 +21,15 @@ public final class Shortages {
     private final List<CodedReason> reasons;
     private final int[] numberOfFit = new int[Dimension.values().length + 1]; // by result of NodeFit; 0 if not met yet
 
-    /** For this many nodes, all of which fit until a shortage is set. */
+    /** A table for this many nodes, all of which fit until a shortage is set. */
     public Shortages(int nodeCount) {
         this(nodeCount, List.of(ReasonCode.NONE.reason()));
     }
 
-    /** With {@code known} reasons, the first of which means that nothing is lacking; others are numbered after them. */
+    /**
+     * A table that begins with the {@code known} reasons, the first of which means that nothing is lacking. Other
+     * reasons are numbered after them.
+     */
     Shortages(int nodeCount, List<CodedReason> known) {
         reasonOfNode = new int[nodeCount];
         reasons = new ArrayList<>(known);

@@ -18,7 +18,7 @@ import java.util.List;
  * Immutable.
  */
 final class VectorRequest {
-    /** Three results of {@link NodeVectors#partOf} are rounded. */
+    /** The margin for the rounding of three results of {@link NodeVectors#partOf}. */
     private static final int ROUNDING = 3;
 
     private final NodeVectors.Layout layout;
@@ -69,8 +69,8 @@ final class VectorRequest {
     }
 
     /**
-     * A {@link FitScore} that no node of the box beats with the request, which {@link #mayFit}. If the nodes have equal
-     * vectors, it is exactly theirs.
+     * An upper bound of the {@link FitScore} that any node of the box reaches with the request, for a box that
+     * {@link #mayFit}. If the nodes have equal vectors, the bound is exact.
      */
     int fullnessAtBest(VectorTree tree, int box) {
         long cpu = termAtBest(tree, box, 0, isEmptiestFirst ? leastCpuMhz(tree, box) : mostCpuMhz(tree, box));
@@ -95,8 +95,9 @@ final class VectorRequest {
     }
 
     /**
-     * The term grows with the part of the capacity that is left. Where capacities differ, that part has two bounds: the
-     * free amounts give a close one for nearly full nodes, and the free parts for nearly empty nodes.
+     * The best term of the box in one dimension. The term grows with the part of the capacity that is left. Where
+     * capacities differ, that part has two bounds: the free amounts give a close bound for nearly full nodes, and the
+     * free parts for nearly empty nodes.
      */
     private long termAtBest(VectorTree tree, int box, int dimension, long need) {
         int at = NodeVectors.fieldOf(dimension);
@@ -119,7 +120,7 @@ final class VectorRequest {
         return Math.max(term, FitScore.termOf(part - ROUNDING, WHOLE));
     }
 
-    /** Rounded as in the score of a node. */
+    /** The term of one dimension, rounded as in the score of a node. */
     private static long termOf(int dimension, long left, long capacity) {
         return dimension < 2 ? FitScore.powerOfTen((int) left, (int) capacity) : FitScore.termOf(left, capacity);
     }

@@ -10,8 +10,9 @@ import org.agrona.collections.IntArrayList;
  *
  * <p>The tree is a radix tree with compressed paths over the interleaved bits of the fields. It needs no balancing, and
  * its shape depends only on its vectors. The bits of a value are those of its {@code double}, exponent first. So values
- * are told apart by their ratio, whatever their unit: 100 and 110 part as late as 10,000 and 11,000, and 100 and 300
- * earlier. A field with a <em>delay</em> of 2 has to differ four times as much as one without to divide a box first.
+ * are told apart by their ratio, whatever their unit: 100 and 110 are separated as late as 10,000 and 11,000, and 100
+ * and 300 earlier. A field with a <em>delay</em> of 2 has to differ four times as much as one without to divide a box
+ * first.
  *
  * <p>A change costs the number of fields times the depth, which is near the logarithm of the number of vectors.
  */
@@ -19,7 +20,10 @@ final class VectorTree {
     /** No box: the root of an empty tree. */
     static final int NONE = -1;
 
-    /** A field with so much more delay than another divides only boxes whose vectors are equal in the other. */
+    /**
+     * A field with this much more delay than another field divides only boxes whose vectors are equal in that other
+     * field.
+     */
     static final int AFTER = Long.SIZE;
 
     // A box is the offset of these numbers. Its lowest values follow, and then, except in a leaf, its highest.

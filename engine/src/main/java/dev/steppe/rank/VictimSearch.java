@@ -27,8 +27,8 @@ public interface VictimSearch {
     Usage evictableUsage(StateView view, String quota, int priority);
 
     /**
-     * A rough lower bound of the loss for any group that requests so much, which reads neither the node nor its
-     * allocations. Only after {@link #tiers} for this proposal.
+     * A rough lower bound of the loss for any group with this request; it reads neither the node nor its allocations.
+     * Only after {@link #tiers} for this proposal.
      */
     long lossAtLeast(Resources requested, int nodeOrdinal, ProposedState proposal);
 
@@ -63,7 +63,7 @@ public interface VictimSearch {
      * Holders of these accounts, on any nodes, whose removal frees enough with little loss; empty if none is needed,
      * null if preemption does not help.
      *
-     * @param suffices whether it is enough to free so much; also true for any more
+     * @param suffices whether freeing a charge is enough; if so, also true for any larger charge
      * @param gone allocations that are preempted anyway
      */
     @Nullable

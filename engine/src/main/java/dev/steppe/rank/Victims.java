@@ -7,10 +7,10 @@ import java.util.List;
  * Allocations to preempt for another allocation on one node. The nodes of a gang share the list of its members, so that
  * comparing them all costs no more than the gang has members.
  *
- * @param allocations those on the node, the least important first; at least one
+ * @param allocations the victims on the node, the least important first; at least one
  * @param gangs for each of their gangs with several members, these members on all nodes
  * @param term the {@code VictimTerm} of all these allocations
- * @param loss the {@link PreemptionLoss} of all
+ * @param loss the {@link PreemptionLoss} of all these allocations
  * @param sinceMs when the oldest of them was placed
  */
 public record Victims(List<Allocation> allocations, List<List<Allocation>> gangs, int term, long loss, long sinceMs) {

@@ -11,7 +11,7 @@ import java.util.Set;
  * node.
  *
  * @param version the job version to run
- * @param group of that version
+ * @param group the group in that version
  * @param ordinal number in the allocation's name; identifies its volumes if each allocation has its own
  * @param config the region's configuration with the overrides of the job's pool
  * @param where nodes that are treated specially

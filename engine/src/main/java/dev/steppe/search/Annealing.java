@@ -71,7 +71,7 @@ final class Annealing {
         current.revert();
     }
 
-    /** The same without saving. */
+    /** Takes only steps that gain, without saving the result. */
     void probe(long stepCount) {
         runUntil(layout.stepCount + stepCount, 0, false);
     }

@@ -29,7 +29,7 @@ final class Arrangement {
     final MoveOrder order;
     final SearchRandom random;
 
-    /** Is added to the cost of each moved item. */
+    /** The amount that is added to the cost of each moved item. */
     double surcharge;
 
     int movesMax;
@@ -67,7 +67,7 @@ final class Arrangement {
         double targetCost;
     }
 
-    /** Each item is at its start, unless a rule refuses that. */
+    /** An arrangement with each item at its start, unless a rule refuses that. */
     Arrangement(Problem problem, long seed) {
         this.problem = problem;
         random = new SearchRandom(seed);
@@ -120,7 +120,7 @@ final class Arrangement {
         commit();
     }
 
-    /** Relative to the start. */
+    /** The present cost, relative to the start. */
     double cost() {
         tellAll();
         return cost + listenedCost + surcharge * layout.moved.size();
@@ -131,13 +131,13 @@ final class Arrangement {
         return listenedCost;
     }
 
-    /** Only differences have a meaning. */
+    /** The present number of faults, in units of which only differences have a meaning. */
     long faults() {
         tellAll();
         return faults + (problem.repairsRules ? FAULT * violationCount : 0);
     }
 
-    /** Smaller differences of costs are rounding errors. */
+    /** The difference of costs below which a change is a rounding error. */
     double tolerance() {
         return tolerance;
     }
@@ -334,7 +334,10 @@ final class Arrangement {
         return false;
     }
 
-    /** The later moves of a chain make room for the earlier ones, so the first two attempts reverse the step. */
+    /**
+     * Gives one move of the open step its turn. The later moves of a chain make room for the earlier moves, so the
+     * first two attempts reverse the step.
+     */
     private void chooseTurn(int position, int attempt) {
         Change change = journal[attempt == 0 ? changeCount - 1 - position : position];
         if (attempt > 2 || change.from == change.to) {
@@ -368,7 +371,7 @@ final class Arrangement {
                 || (faults() == savedFaults && cost() < savedCost + surcharge * savedMovedCount - margin);
     }
 
-    /** This arrangement is the best so far. */
+    /** Saves this arrangement as the best so far. */
     void save() {
         for (int i = 0; i < unsaved.size(); i++) {
             int item = unsaved.get(i);

@@ -110,7 +110,7 @@ final class Candidates {
         return largestFirst[random.below(largestFirst.length)];
     }
 
-    /** The node must have one. */
+    /** A random variable item of the node, which must have one. */
     int itemOn(int node) {
         return layout.contents[node][random.below(layout.counts[node])];
     }
@@ -157,7 +157,7 @@ final class Candidates {
         }
     }
 
-    /** The open nodes, those first on which more load costs least. */
+    /** The open nodes, in ascending order of what more load costs on them. */
     int[] cheapestFirst() {
         rank();
         return ranking.length == 0

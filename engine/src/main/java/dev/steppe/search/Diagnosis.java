@@ -110,7 +110,10 @@ final class Diagnosis {
                 .toArray();
     }
 
-    /** Null if no shift gains, or if one lacks nothing but a move. */
+    /**
+     * What prevents the item's gainful shift that comes closest to being made; null if no shift gains, or if a shift
+     * lacks nothing but a move.
+     */
     private @Nullable Cause ofGain(int item) {
         double departure = costs.departureChange(item);
         Cause closest = null;
@@ -153,7 +156,7 @@ final class Diagnosis {
         return isValid ? null : Cause.RULE;
     }
 
-    /** For the nodes with a price, the emptiest first, an item that no other node in use takes. */
+    /** Reports for each node with a price, the emptiest first, an item that no other node in use accepts. */
     private void addUnemptied(long endStep) {
         List<Integer> inUse = Arrays.stream(cheapestFirst)
                 .filter(node -> layout.counts[node] > 0)
@@ -167,7 +170,10 @@ final class Diagnosis {
         }
     }
 
-    /** Shifts the items away on trial, since the obstacle of one may arise only after others have gone. */
+    /**
+     * Reports the item that keeps the node in use. Shifts the items away on trial, since the obstacle of one item may
+     * arise only after others have gone.
+     */
     private void addUnemptied(int node, List<Integer> inUse, long endStep) {
         int[] items = Arrays.copyOf(layout.contents[node], layout.counts[node]);
         for (int i = 0; i < items.length && layout.stepCount < endStep; i++) {

@@ -21,7 +21,7 @@ final class EjectionPool {
     private static final int NODES_MAX = 512;
     /** After this many steps, an insertion takes the best node that it has found. */
     private static final int COMPARISON_STEPS = 10_000;
-    /** If no node can do with two victims, each further node to compare is the emptiest of up to this many. */
+    /** If two victims suffice on no node, each further node to compare is the emptiest of up to this many. */
     private static final int EMPTIEST_OF = 32;
     /** An insertion ends once it has compared the costs of this many nodes that need no victim. */
     private static final int FITTING_MAX = 16;
@@ -37,7 +37,7 @@ final class EjectionPool {
     /** The nodes that may be used. */
     final IndexSet open;
 
-    /** Whether an insertion has failed for the number of moves. */
+    /** Whether an insertion has failed because it would exceed the limit of moves. */
     boolean hasLackedMoves;
 
     /** Whether the steps have run out before each fault or node had one attempt. */
@@ -96,7 +96,7 @@ final class EjectionPool {
         return Double.MIN_NORMAL + layout.sizes[item] + (problem.homes[item] == NO_NODE ? 0 : moveWeight);
     }
 
-    /** Takes the item from its node, if it has one. */
+    /** Adds the item to the pool, and removes it from its node if it has one. */
     void add(int item) {
         departureChanges[item] = current.costs.ownChange(item, NO_NODE);
         current.move(item, NO_NODE);
@@ -107,7 +107,7 @@ final class EjectionPool {
     /**
      * Tries to find nodes for all items, and forgets the rest. Returns whether none is left.
      *
-     * @param gain what that is worth; no insertion may raise the own cost of an item by more
+     * @param gain the gain if the pool is emptied; no insertion may raise the own cost of an item by more
      */
     boolean empty(double gain, long roundsMax, long endStep) {
         stake = gain;
@@ -278,7 +278,10 @@ final class EjectionPool {
         return weights[victim];
     }
 
-    /** A wanted item gains nothing by displacing its own replica, although that is often the lightest victim. */
+    /**
+     * Whether the item may eject the victim. A wanted item gains nothing by displacing its own replica, although that
+     * is often the lightest victim.
+     */
     @SuppressWarnings("ReferenceEquality") // Replicas share one array.
     private boolean mayEject(int victim, int item) {
         boolean isReplica = problem.needs[victim] == problem.needs[item]
@@ -361,7 +364,10 @@ final class EjectionPool {
         return relief;
     }
 
-    /** The amounts do not tell why the node has refused the item, so any other item may be the cause. */
+    /**
+     * Ejects a random item first. The amounts do not show why the node has refused the item, so any other item may be
+     * the cause.
+     */
     private void compareAtRandom(int item, int node, double weightSoFar, boolean isLastResort) {
         int other = isLastResort && layout.counts[node] > 0 ? candidates.itemOn(node) : NONE;
         if (other != NONE && mayEject(other, item)) {

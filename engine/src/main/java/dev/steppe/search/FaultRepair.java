@@ -93,7 +93,10 @@ final class FaultRepair {
                 .toList();
     }
 
-    /** On an overfull node the largest item is tried first, since it relieves most. */
+    /**
+     * Whether the item's node is overfull in a dimension that the item needs. There the largest item is tried first,
+     * since it relieves most.
+     */
     private boolean isOnOverfullNode(int item) {
         return layout.nodeOf[item] != NO_NODE && layout.lacksFor(item);
     }
@@ -133,7 +136,10 @@ final class FaultRepair {
         return Layout.covers(slack, problem.needs[item]);
     }
 
-    /** Leaves a better arrangement unsaved, or reverts. */
+    /**
+     * Tries to place the item with its bundle, and returns whether the arrangement is better. Leaves a better
+     * arrangement unsaved, and reverts any other.
+     */
     private boolean attempt(int first, int roundsPerItem, long endStep) {
         int end = first + 1;
         while (layout.nodeOf[first] == NO_NODE && end < problem.itemCount && problem.bundles[end] == first) {

@@ -2,7 +2,7 @@ package dev.steppe.search;
 
 /** Why an item is not on a better node. */
 public record Hindrance(int item, Cause cause) {
-    /** The first that applies to the best node. */
+    /** The kinds of obstacles; the first that applies to the best node is reported. */
     public enum Cause {
         /** The item may not move. */
         FIXED,

@@ -42,7 +42,7 @@ final class IndexSet {
         }
     }
 
-    /** The last member takes its position. */
+    /** Removes the number; the last member takes its position. */
     void remove(int number) {
         int place = places[number];
         if (place != 0) {

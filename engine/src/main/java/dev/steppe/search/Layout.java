@@ -11,9 +11,9 @@ final class Layout {
     final Problem problem;
     final int dimensionCount;
     final int[] nodeOf;
-    /** By node and dimension; negative where the node is overfull. */
+    /** The free capacity by node and dimension; negative where the node is overfull. */
     final long[][] free;
-    /** The same without the variable items. */
+    /** The free capacity by node and dimension without the variable items. */
     final long[][] room;
     /** By item, the needs that count on its present node. */
     final long[][] taken;
@@ -31,7 +31,7 @@ final class Layout {
     final IndexSet moved;
     /** By item, one number by which needs are compared. */
     final double[] sizes;
-    /** By node, the same for its room. */
+    /** By node, one number by which its room is compared. */
     final double[] nodeSizes;
 
     /** The work so far; a step takes about as long as a look at one item. */
@@ -41,7 +41,7 @@ final class Layout {
     private final PairCache eligibility;
     private final LongHashSet forbidden = new LongHashSet(); // look-up only
 
-    /** Each item is at home, and the wanted and retiring items have no node. */
+    /** A layout in which each item is at home, and the wanted and retiring items have no node. */
     Layout(Problem problem) {
         this.problem = problem;
         int itemCount = problem.itemCount;
@@ -73,7 +73,7 @@ final class Layout {
                 .toArray();
     }
 
-    /** Also counts all residents as absent. */
+    /** By node, the items of that home that are not fixed. Also counts them all as absent. */
     private int[][] residents() {
         int[] all = IntStream.range(0, problem.itemCount)
                 .filter(item -> problem.roles[item] != Problem.Role.FIXED && problem.homes[item] != NO_NODE)
@@ -122,7 +122,7 @@ final class Layout {
         return sum;
     }
 
-    /** Checks nothing. */
+    /** Moves the item, and checks nothing. */
     void move(int item, int to) {
         int from = nodeOf[item];
         boolean isVariable = problem.isVariable(item);
@@ -222,7 +222,7 @@ final class Layout {
                 || (isEligible(item, node) && (forbidden.isEmpty() || !forbidden.contains(pair(item, node))));
     }
 
-    /** The same for any visitor of the item's kind. */
+    /** Whether the node accepts any visitor of the item's kind, apart from the other items. */
     boolean isEligible(int item, int node) {
         return problem.isOpen[node] && eligibility.get(problem.kinds[item], node) != 0;
     }

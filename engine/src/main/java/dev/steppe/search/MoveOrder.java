@@ -19,7 +19,10 @@ final class MoveOrder {
     private static final int SPACING = 1 << 16;
 
     private static final long LATE = 1L << 61;
-    /** For a larger set of siblings, reading the items of the node is cheaper than scanning the members. */
+    /**
+     * The largest set of siblings whose members are scanned; for a larger set, reading the items of the node is
+     * cheaper.
+     */
     private static final int SCANNED_MEMBERS_MAX = 16;
     /** The steps that a {@link Problem.NodeCheck} is charged for each item. */
     private static final int CHECK_STEPS = 30;
@@ -56,7 +59,7 @@ final class MoveOrder {
         setTurn(item, -clock);
     }
 
-    /** Just before or after another moved item. */
+    /** Gives the item a turn just before or after a random moved item. */
     void makeAny(int item) {
         long other = layout.moved.isEmpty() ? 0 : turns[layout.moved.draw(random)];
         setTurn(item, other + random.below(SPACING) - SPACING / 2);
@@ -193,7 +196,7 @@ final class MoveOrder {
         layout.stepCount += 1 + candidateCount / 4;
     }
 
-    /** By insertion, since a node has few events. */
+    /** Sorts the events by turn, with an insertion sort, since a node has few events. */
     private void sort(int node) {
         for (int i = 1; i < eventCount; i++) {
             int item = events[i];
@@ -212,7 +215,10 @@ final class MoveOrder {
         return otherTurn > turn || (otherTurn == turn && other > item);
     }
 
-    /** An item that waits for a node gets its turn later, and until then hinders no arrival at its home. */
+    /**
+     * The item's turn on this node. An item that waits for a node gets its turn later, and until then hinders no
+     * arrival at its home.
+     */
     private long turnOn(int node, int item) {
         boolean hasLeftAtOnce = problem.roles[item] == Problem.Role.MOVABLE
                 && (layout.nodeOf[item] == NO_NODE || (!problem.isOrdered && problem.homes[item] == node));

@@ -47,7 +47,7 @@ final class NodeClosing {
         slack = new long[layout.dimensionCount];
     }
 
-    /** Ends at the best arrangement. */
+    /** Closes nodes until {@code endStep}, and ends at the best arrangement. */
     void run(long endStep) {
         survey();
         if (Arrays.stream(problem.roles).anyMatch(role -> role == Problem.Role.MOVABLE)) {
@@ -131,7 +131,7 @@ final class NodeClosing {
         sumSlack();
     }
 
-    /** What it takes to save one unit of price there: the moves, and then the size of the items. */
+    /** The effort to save one unit of price on the node: the moves, and then the size of the items. */
     private double burdenOf(int node) {
         double sum = 0;
         for (int i = 0; i < layout.counts[node]; i++) {
@@ -175,8 +175,8 @@ final class NodeClosing {
     }
 
     /**
-     * Opens one node, the best bargain first, in exchange for all whose items it holds. Random exchanges are too small
-     * to find a node that pays only in place of eight others.
+     * Opens one node, the best bargain first, in exchange for all nodes whose items fit on it. Random exchanges are too
+     * small to find a node that pays only in place of eight others.
      */
     private void exchangeManyForOne(long endStep) {
         Set<List<Double>> refused = new HashSet<>(); // look-up only
@@ -195,7 +195,7 @@ final class NodeClosing {
                     && attempt(closed, opened, SHORT_ROUNDS, endStep)) {
                 current.save();
                 survey();
-            } else if (!closed.isEmpty()) { // Else a constraint may bar this node, and not its like.
+            } else if (!closed.isEmpty()) { // If none was replaceable, a constraint may bar just this node.
                 refused.add(offer);
             }
         }
@@ -299,7 +299,10 @@ final class NodeClosing {
         return opened.stream().anyMatch(node -> layout.couldTake(node, item));
     }
 
-    /** Leaves a better arrangement unsaved, or reverts. */
+    /**
+     * Tries to exchange the {@code closed} nodes for the {@code opened} nodes, and returns whether the arrangement is
+     * better. Leaves a better arrangement unsaved, and reverts any other.
+     */
     private boolean attempt(List<Integer> closed, List<Integer> opened, int roundsPerItem, long endStep) {
         int[] items = closed.stream().flatMapToInt(this::itemsOn).toArray();
         closed.forEach(pool.open::remove);

@@ -15,7 +15,7 @@ public final class PairCache {
     private final long[] keys;
     private final int[] results;
 
-    /** For kinds and nodes from 0 and below these counts. */
+    /** A cache for the kinds and nodes from 0 and below these counts. */
     public PairCache(int kindCount, int nodeCount, IntBinaryOperator function) {
         this.function = function;
         this.nodeCount = nodeCount;

@@ -69,13 +69,13 @@ public final class Problem {
         RETIRING
     }
 
-    /** What decides about a node whatever else is on it. Results are cached. */
+    /** Decides whether a node accepts a kind of item, whatever else is on the node. Results are cached. */
     @FunctionalInterface
     public interface Eligibility {
         boolean allows(int kind, int node);
     }
 
-    /** What only a replay of a node's changes can decide. It is slow, and asked last. */
+    /** A check that needs a replay of a node's changes. It is slow, and so runs last. */
     @FunctionalInterface
     public interface NodeCheck {
         /** Whether the node takes each visitor among the first {@code count} items; the others leave, in this order. */
@@ -109,12 +109,12 @@ public final class Problem {
         Arrays.fill(setsOf, NO_SETS);
     }
 
-    /** The node takes visitors. */
+    /** Lets the node accept visitors. */
     public void open(int node) {
         isOpen[node] = true;
     }
 
-    /** What the node costs while it has an item that is movable or wanted. */
+    /** Sets what the node costs while it has an item that is movable or wanted. */
     public void price(int node, double price) {
         prices[node] = price;
     }
@@ -139,13 +139,13 @@ public final class Problem {
         moveCosts[item] = cost;
     }
 
-    /** It is a fault while the item is at home. */
+    /** Counts a fault while the item is at home. */
     public void markMisplaced(int item) {
         isMisplaced[item] = true;
     }
 
     /**
-     * It is a fault while the item has no node.
+     * Marks the item as wanted, which counts a fault while the item has no node.
      *
      * @param start a valid node to begin with, or {@link #NO_NODE}
      * @param bundle the first of the successive items that are placed all or not at all
@@ -199,12 +199,12 @@ public final class Problem {
         rules.add(rule);
     }
 
-    /** The violations of the rules at the start are faults. */
+    /** Counts the violations of the rules at the start as faults. */
     public void repairRules() {
         repairsRules = true;
     }
 
-    /** Some cost other than a price can fall below its value at the start. */
+    /** Declares that some cost other than a price can fall below its value at the start. */
     public void seekGains() {
         seeksGains = true;
     }
@@ -214,7 +214,10 @@ public final class Problem {
         isOrdered = true;
     }
 
-    /** Moves begin only for a gain above {@code gainMin} for each, and go on down to half of it. */
+    /**
+     * Allows at most {@code countMax} moves. Moves begin only for a gain above {@code gainMin} for each, and go on down
+     * to half of that gain.
+     */
     public void limitMoves(int countMax, double gainMin) {
         movesMax = countMax;
         threshold = gainMin;
@@ -224,7 +227,7 @@ public final class Problem {
         return node == homes[item] ? needsAtHome[item] : needs[item];
     }
 
-    /** Whether the search chooses its node. */
+    /** Whether the search chooses the item's node. */
     boolean isVariable(int item) {
         return roles[item] == Role.MOVABLE || roles[item] == Role.WANTED;
     }

@@ -124,8 +124,8 @@ public final class Search {
     }
 
     /**
-     * Ejections choose turns as they go, and may miss the only order in which a tight problem can be solved. Random
-     * walks from the start, whose every step is a valid plan, find it.
+     * Repairs faults by random walks from the start, whose every step is a valid plan. Ejections choose turns as they
+     * go, and may miss the only order in which a tight problem can be solved; such walks find it.
      */
     private void wander(long endStep) {
         while (layout.stepCount < endStep && Arrays.stream(layout.variables).anyMatch(current::isAtFault)) {
@@ -160,8 +160,8 @@ public final class Search {
     }
 
     /**
-     * The search has charged half of the threshold for each move. Moves that do not gain the whole of it together are
-     * dropped. A search of the result finds only such moves, so planning again moves nothing.
+     * Drops the moves if together they miss the whole threshold, of which the search has charged only half for each
+     * move. A search of the result finds only moves that miss it, so planning again moves nothing.
      */
     private void applyThreshold() {
         current.surcharge = problem.threshold;
@@ -239,7 +239,7 @@ public final class Search {
         }
     }
 
-    /** The item may not go to its present node again. */
+    /** Forbids the item to go to its present node again. */
     public void forbid(int item) {
         layout.forbid(item, layout.nodeOf[item]);
     }

@@ -1,6 +1,8 @@
 package dev.steppe.search;
 
-/** A linear congruence, of which only the high bits are used; the same on every JVM. Owned by one search. */
+/**
+ * A linear congruential generator, of which only the high bits are used; the same on every JVM. Owned by one search.
+ */
 final class SearchRandom {
     private long state;
 
@@ -8,13 +10,16 @@ final class SearchRandom {
         state = seed;
     }
 
-    /** From 0 and below {@code bound}; 0 if that is 0. */
+    /** A random number from 0 and below {@code bound}; 0 if the bound is 0. */
     int below(int bound) {
         state = state * 6364136223846793005L + 1442695040888963407L;
         return (int) (((state >>> Integer.SIZE) * bound) >>> Integer.SIZE);
     }
 
-    /** The same, but mostly low: half of the results are in the first fifth, and a tenth in the first fiftieth. */
+    /**
+     * A random number below {@code bound} that is mostly low: half of the results are in the first fifth, and a tenth
+     * in the first fiftieth.
+     */
     int lowBelow(int bound) {
         return below(below(bound) + 1);
     }

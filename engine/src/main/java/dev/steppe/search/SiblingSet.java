@@ -60,16 +60,18 @@ public final class SiblingSet {
     }
 
     /**
-     * No member arrives at a value that has {@code limit} already.
+     * A set in which no member may arrive at a value that has {@code limit} members already.
      *
-     * @param valueOfNode from 0; null = each node is a value
+     * @param valueOfNode the number of each node's value, from 0; null = each node is a value
      * @param isRepaired whether each member above the limit is a fault
      */
     public static SiblingSet limited(int[] members, int @Nullable [] valueOfNode, int limit, boolean isRepaired) {
         return new SiblingSet(members, valueOfNode, limit, isRepaired, Weights.NONE, value -> 0);
     }
 
-    /** {@code targets}: by value, in hundredths of a member. */
+    /**
+     * A set with a cost of crowding; {@code targets} gives the wanted count of each value, in hundredths of a member.
+     */
     public static SiblingSet spread(
             int[] members, int @Nullable [] valueOfNode, IntToLongFunction targets, Weights weights) {
         return new SiblingSet(members, valueOfNode, NO_LIMIT, false, weights, targets);
@@ -141,7 +143,7 @@ public final class SiblingSet {
         }
     }
 
-    /** The counts so far are those of the start; {@code node} is that of any member. */
+    /** Makes the present counts the start; {@code node} is the node of any member. */
     void begin(int node) {
         crowdingSinceStart = 0;
         costOfOneValue = node != NO_NODE && count(valueOf(node)) == members.length ? 0 : weights.oneValue;

@@ -51,7 +51,9 @@ final class Steps {
         return layout.fits(item, to) ? costs.shiftChange(item, to) : Double.NaN;
     }
 
-    /** The same for a swap. */
+    /**
+     * The change of the cost by a swap; NaN if an item does not fit, or {@code other} is not allowed on its new node.
+     */
     double swapChange(int item, int other) {
         return layout.fitsInstead(item, other)
                         && layout.fitsInstead(other, item)
@@ -79,7 +81,10 @@ final class Steps {
         return conclude(allowance);
     }
 
-    /** What it costs to take back the move that gains least; NaN if none is known. Compares one more. */
+    /**
+     * What it costs to take back the move that gains least; NaN if none is known. Each call compares one more random
+     * move.
+     */
     private double lossOfWeakest() {
         if (layout.moved.isEmpty()) {
             return Double.NaN;
@@ -254,7 +259,7 @@ final class Steps {
         movedBefore = layout.moved.size();
     }
 
-    /** Commits the open step or takes it back; returns which. */
+    /** Commits the open step or takes it back; returns whether it was committed. */
     boolean conclude(double allowance) {
         double costMax = costBefore + allowance - toll * (layout.moved.size() - movedBefore);
         boolean isTaken = layout.moved.size() <= current.movesMax

@@ -64,7 +64,7 @@ final class DeviceDemand implements DeviceCost {
         }
     }
 
-    /** With the average CPU and memory for each device; 0 = no job requests devices. */
+    /** A demand with this average CPU and memory for each device; 0 = no job requests devices. */
     private DeviceDemand(Model[] models, long cpuMhzEach, long memoryMbEach) {
         this.models = models;
         perCpuMhz = cpuMhzEach == 0 ? Long.MAX_VALUE : (DEVICE << 32) / cpuMhzEach;

@@ -162,7 +162,7 @@ final class FleetCapacity {
         }
     }
 
-    /** Nodes of one capacity are often registered in a row, so they share a score. */
+    /** The score for nodes of this capacity. Such nodes are often registered in a row, so they share one object. */
     private CapacityScore scoreOf(Resources capacity) {
         if (!latestScore.isOf(capacity.cpuMhz(), capacity.memoryMb())) {
             latestScore = new CapacityScore(capacity.cpuMhz(), capacity.memoryMb());

@@ -17,7 +17,7 @@ final class FreeColumns {
     /** The number of the free devices' state, from {@link DeviceStates}. */
     int[] deviceState = {};
 
-    /** The same for whole free devices alone. */
+    /** The number of the state of the whole free devices alone, from {@link DeviceStates}. */
     int[] wholesState = {};
 
     /** The kind of all devices of the node; {@link #MIXED} if it has several kinds or no devices. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * priority, and only until no further node could lower the highest priority of the victims. Valid for one proposal.
  */
 final class AccountCandidates {
-    /** So many allocations are compared in any case, for victims that are few and small. */
+    /** The number of allocations that are compared in any case, in order to find few and small victims. */
     private static final int COMPARED_MIN = 256;
 
     private final AccountScope scope;
@@ -27,7 +27,7 @@ final class AccountCandidates {
     private final EvictionIndex index;
     private final StateView view;
     private final Preemption preemption;
-    /** By their lowest priority; no set is empty. */
+    /** The nodes that are not read yet, by their lowest priority; no set is empty. */
     private final TreeMap<Integer, BitSet> unreadNodes = new TreeMap<>();
 
     private final List<Allocation> read = new ArrayList<>();

@@ -27,14 +27,14 @@ final class AccountPreemption {
     private final List<Candidate> smallestFirst;
     private final List<Candidate> fewestFirst;
 
-    /** {@code lacked}: see {@link AccountScope#lackedIn}. */
+    /** A victim with what it frees; for {@code lacked}, see {@link AccountScope#lackedIn}. */
     private record Candidate(Victim victim, Charge freed, long lacked) {
         int memberCount() {
             return victim.members().size();
         }
     }
 
-    /** {@code victims}: the holders of the accounts, ordered by {@link Victim#LEAST_IMPORTANT}. */
+    /** A search among {@code victims}, the holders of the accounts, ordered by {@link Victim#LEAST_IMPORTANT}. */
     AccountPreemption(List<Victim> victims, AccountScope scope, StateView view) {
         byPriority = victims.stream()
                 .map(victim -> {
@@ -96,7 +96,7 @@ final class AccountPreemption {
         return isEnough ? first : null;
     }
 
-    /** Spares as many as possible, the last first. */
+    /** The candidates that remain after sparing as many of {@code enough} as possible, the last first. */
     private static List<Candidate> needed(List<Candidate> enough, Predicate<Charge> suffices) {
         List<Candidate> needed = new ArrayList<>();
         Charge freed = enough.stream().map(Candidate::freed).reduce(Charge.NONE, Charge::plus);

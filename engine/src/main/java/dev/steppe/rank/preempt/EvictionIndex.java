@@ -49,7 +49,7 @@ public final class EvictionIndex {
                 && on(ordinal, view).priorityAtLeast() <= priority - Preemption.PRIORITY_GAP;
     }
 
-    /** The same for the whole fleet. */
+    /** False only if a job of this priority can evict nothing in the whole fleet. */
     public boolean mayHaveVictims(int priority, StateView view) {
         return tiersFor(priority, view).values().stream().anyMatch(nodes -> !nodes.isEmpty());
     }
@@ -132,7 +132,7 @@ public final class EvictionIndex {
         return bounds.boundCount();
     }
 
-    /** Whether it has followed any view. */
+    /** Whether the index has followed any view. */
     boolean isShown() {
         return shown != null;
     }

@@ -40,7 +40,7 @@ public final class GangChanges {
         }
     }
 
-    /** Whether its gang has only less important members left. Mostly the first member answers that. */
+    /** Whether the member's gang has only less important members left. The first member usually decides that. */
     private static boolean hasProtected(AllocationCursor member, StateView before, StateView after) {
         if (!PreemptionSearch.isEvictedWhole(member.job(), before)) {
             return false;

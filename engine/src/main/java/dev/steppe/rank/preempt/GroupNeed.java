@@ -147,7 +147,10 @@ final class GroupNeed {
         return freed;
     }
 
-    /** The same for one measure; 0 for ports, as each group needs different ones. */
+    /**
+     * An upper bound for what removing an allocation frees of one measure; 0 for ports, as each group needs different
+     * ports.
+     */
     static int freedBy(Resources resources, Held held, int measure) {
         return switch (measure) {
             case CPU -> resources.cpuMhz();

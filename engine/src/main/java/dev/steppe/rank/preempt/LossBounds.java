@@ -110,7 +110,10 @@ final class LossBounds {
         return Math.max(ordinal, next << BLOCK_SHIFT);
     }
 
-    /** Only the members with the lowest priority count, since every loss of another is greater. */
+    /**
+     * Computes the numbers of a block. Only its members with the lowest priority count, since every loss on another
+     * member is greater.
+     */
     private void merge(int block, LossBounds members) {
         clear(block);
         int at = block * FIELD_COUNT;
@@ -136,7 +139,7 @@ final class LossBounds {
         return boundCount + (blocks == null ? 0 : blocks.boundCount());
     }
 
-    /** At most {@link RankedAllocations#lossAtLeast} for a group that requests so much. */
+    /** A lower bound of {@link RankedAllocations#lossAtLeast} for a group that requests these resources. */
     long of(Resources requested, int ordinal) {
         boundCount++;
         int at = ordinal * FIELD_COUNT;

@@ -40,7 +40,7 @@ final class NodePreemption {
 
     private Victim[] options = {}; // the smallest first
     private long[][] freed = {};
-    private long[][] freedAtMost = {}; // by an option or any later one
+    private long[][] freedAtMost = {}; // the most that an option, or any later option, frees
     private int[] picked = {};
     private int[] best = {};
     private long costBelow; // other victims must cost less than this to be better
@@ -226,7 +226,7 @@ final class NodePreemption {
      *
      * @param from the first option that may be picked
      * @param taken number of options picked so far
-     * @param cost that of the picked options
+     * @param cost the cost of the picked options
      * @param left what is still lacking without them
      */
     private void pick(int count, int from, int taken, long cost, long[] left) {

@@ -52,13 +52,17 @@ final class Preemption {
      * The preemption search for one node.
      *
      * @param live all its allocations under the current plan, including the job's own
-     * @param shuttingDown those that were stopped by earlier plans, if their ports, cores and devices count as taken
+     * @param shuttingDown the allocations that were stopped by earlier plans, if their ports, cores and devices count
+     *     as taken
      */
     NodePreemption of(Node node, List<Allocation> live, List<Allocation> shuttingDown, GroupNeed need) {
         return new NodePreemption(node, live, shuttingDown, need, candidatesAmong(live));
     }
 
-    /** Those of {@code live} that may be preempted, with their gangs, ordered by {@link Victim#LEAST_IMPORTANT}. */
+    /**
+     * The allocations among {@code live} that may be preempted, with their gangs, ordered by
+     * {@link Victim#LEAST_IMPORTANT}.
+     */
     List<Victim> candidatesAmong(List<Allocation> live) {
         List<Victim> candidates = new ArrayList<>(live.size());
         Set<AllocationId> gangs = new HashSet<>(); // never iterated

@@ -49,8 +49,8 @@ final class ProposedNeighbours implements Neighbours {
     }
 
     /**
-     * A plan stops all members of another job's gang or none, so the view has the answer. It lacks the rows of plans in
-     * flight, but a plan that evicts is made again once they are in a view.
+     * The allocation's gang, read from the view, since a plan stops all members of another job's gang or none. The view
+     * lacks the rows of plans in flight, but a plan that evicts is made again once they are in a view.
      */
     @Override
     public @Nullable Victim gangOf(Allocation allocation) {

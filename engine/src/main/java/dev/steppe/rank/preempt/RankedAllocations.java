@@ -34,13 +34,18 @@ final class RankedAllocations {
     private final int count;
     private final int lowestPriority; // also in the numbers, which most nodes then need not load
     private final int lowestWithLimits; // the lowest priority of an allocation that holds a limit of the region
-    /** By column, then by allocation. One array, since a search reads those of all nodes. */
+    /**
+     * The numbers by column, then by allocation. They share one array, since a search reads the numbers of all nodes.
+     */
     private final int[] numbers;
 
     private final long slotsShort;
     private final int freeCores;
     private final int freeDevices;
-    /** When the first ranks were placed, ascending. Read on demand, since only a tie between nodes needs them. */
+    /**
+     * The placement times of the allocations of the first ranks, ascending. Read on demand, since only a tie between
+     * nodes needs them.
+     */
     private long[] placedMs = {};
 
     private long originChangeCount; // of the view in which the origins were last compared
@@ -160,7 +165,10 @@ final class RankedAllocations {
         return count > 0 && lowestPriority <= priorityMax;
     }
 
-    /** The same among the allocations under the quota of {@code scope}, and with any limit if it has limits. */
+    /**
+     * Whether some allocation of at most this priority is under the quota of {@code scope}, or holds any limit if the
+     * scope has limits.
+     */
     boolean hasAnyUnder(AccountScope scope, int priorityMax, StateView view) {
         if (!scope.limits().isEmpty() && lowestWithLimits <= priorityMax) {
             return true;

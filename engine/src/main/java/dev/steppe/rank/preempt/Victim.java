@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * What may be preempted, but only whole: one allocation, or all live allocations of a gang.
  *
- * @param priority the highest of the members
+ * @param priority the highest priority of the members
  * @param amount the resources that the members hold, by {@link PreemptionLoss#amountOf}
  * @param crowding by how many its eviction would exceed the number of allocations that its group may lose at once
  *     ({@code migrate.max_parallel}); 0 for a gang
@@ -47,7 +47,7 @@ record Victim(List<Allocation> members, int priority, long amount, int crowding,
                 placedMs(allocation));
     }
 
-    /** {@code members}: at least one. */
+    /** A gang with these members, of which there is at least one. */
     static Victim ofGang(List<Allocation> members, Neighbours neighbours) {
         return new Victim(
                 members,
@@ -57,7 +57,9 @@ record Victim(List<Allocation> members, int priority, long amount, int crowding,
                 members.stream().mapToLong(Victim::placedMs).min().orElseThrow());
     }
 
-    /** An allocation of a plan in flight has done no work yet. */
+    /**
+     * When the allocation was placed; the latest possible time if its plan is in flight, as it has done no work yet.
+     */
     private static long placedMs(Allocation allocation) {
         return ProposedState.isProvisional(allocation.id())
                 ? Long.MAX_VALUE
@@ -82,7 +84,7 @@ record Victim(List<Allocation> members, int priority, long amount, int crowding,
         return members.size() * MEMBER + amount;
     }
 
-    /** That of the first member. */
+    /** The id of the first member. */
     AllocationId id() {
         return members.get(0).id();
     }

@@ -4,13 +4,13 @@ import java.math.BigInteger;
 
 /** {@link FitScore} for nodes of one capacity: the same results without divisions, for repeated use. Immutable. */
 public final class CapacityScore {
-    /** For a node without capacity. */
+    /** The score for a node without capacity. */
     public static final CapacityScore OF_NOTHING = new CapacityScore(0, 0);
 
     private final Part cpu;
     private final Part memory;
 
-    /** For nodes with this much CPU, MHz, and memory, MiB. */
+    /** The score for nodes with this much CPU, MHz, and memory, MiB. */
     public CapacityScore(int capacityCpuMhz, int capacityMemoryMb) {
         cpu = new Part(capacityCpuMhz);
         memory = new Part(capacityMemoryMb);

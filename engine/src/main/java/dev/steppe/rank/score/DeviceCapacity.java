@@ -19,7 +19,7 @@ public final class DeviceCapacity {
     /** The capacity of a node without devices. */
     static final DeviceCapacity NOTHING = new DeviceCapacity(List.of(), new int[0]);
 
-    /** The models have no numbers. */
+    /** The kind of every device group if the models have no numbers. */
     static final int NO_KIND = -1;
 
     private final List<DeviceGroup> groups;
@@ -154,7 +154,7 @@ public final class DeviceCapacity {
         return sum;
     }
 
-    /** The same for whole free devices alone, which is all that requests for whole devices depend on. */
+    /** A fingerprint of the whole free devices alone, which is all that requests for whole devices depend on. */
     public long fingerprintOfWholes() {
         long sum = 0;
         for (int i = 0; i < free.length; i++) {
@@ -163,7 +163,7 @@ public final class DeviceCapacity {
         return sum;
     }
 
-    /** Without mixing, 300 and 500 thousandths would have the same sum as twice 400. */
+    /** Mixes the bits of the number. Without mixing, 300 and 500 thousandths would have the same sum as twice 400. */
     private static long mixed(long number) {
         // David Stafford, "Better Bit Mixing", 2011: Mix13.
         long bits = (number ^ (number >>> 30)) * 0xBF58476D1CE4E5B9L;

@@ -22,7 +22,7 @@ final class DeviceRequest implements DeviceAssigner.Request {
     private int[] weightOfKind = {};
     private DeviceCapacity capacity = DeviceCapacity.NOTHING;
 
-    /** Requested by {@code task}. */
+    /** A request of the task named {@code task}. */
     DeviceRequest(String task, DeviceAsk request, NodeReader reader) {
         this.task = task;
         this.ask = request;

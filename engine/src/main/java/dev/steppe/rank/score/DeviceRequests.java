@@ -20,7 +20,7 @@ final class DeviceRequests {
     private final boolean isWholesOnly;
     private final boolean isAboutInstances;
 
-    /** {@code mayMix}: whether one request may be met with devices of several models. */
+    /** The requests of the group; {@code mayMix} is whether one request may be met with devices of several models. */
     DeviceRequests(TaskGroup group, boolean mayMix, NodeReader reader) {
         this.mayMix = mayMix;
         for (Task task : group.tasks()) {

@@ -68,7 +68,7 @@ public final class FitScore {
         return POWERS[entry] + (((POWERS[entry + 1] - POWERS[entry]) * along) >> LINE_BITS);
     }
 
-    /** The same for negative {@code left}: {@code 1 / 10^(-left / capacity)}. */
+    /** {@link #powerOfTen} for a negative {@code left}: {@code 1 / 10^(-left / capacity)}. */
     private static long overdrawn(int left, int capacity) {
         long over = -(long) left;
         long power = ONE * ONE / powerOfTen((int) (over % capacity), capacity);

@@ -34,7 +34,7 @@ public final class GroupRequest {
     /** What a node offers whose free devices do not meet the requests. */
     public static final NodeOffer MISSING_DEVICES = new NodeOffer.Missing(ReasonCode.DEVICES_IN_USE.reason());
 
-    /** A range with so many dynamic ports for each allocation is not about to run out. */
+    /** A range with this many dynamic ports for each allocation will not run out soon. */
     private static final int WIDE_PORTS = 16;
 
     private final NetworkAsk network;
@@ -50,7 +50,7 @@ public final class GroupRequest {
      *
      * @param isOversubscribed whether tasks may use more memory than they request
      * @param mayMixModels whether one request may be met with devices of several models
-     * @param level of the region, which decides how named amounts and limits count
+     * @param level the apply level of the region, which decides how named amounts and limits count
      */
     public record Rules(boolean isOversubscribed, boolean mayMixModels, int level) {
         /** The rules at the level of {@code view}. */
@@ -89,12 +89,12 @@ public final class GroupRequest {
         return everywhere.held().amounts();
     }
 
-    /** The same for the limits of the region. */
+    /** The limits of the region that every offer includes; the caller checks that they have room. */
     public NamedAmounts limits() {
         return everywhere.held().limits();
     }
 
-    /** Whether every node can meet them: no ports, no cores, no devices. */
+    /** Whether every node can meet the needs: no ports, no cores, no devices. */
     public boolean isEverywhere() {
         return isEverywhere;
     }
@@ -104,7 +104,7 @@ public final class GroupRequest {
         return everywhere;
     }
 
-    /** Whether it needs cores or devices, which only some nodes have. */
+    /** Whether the group needs cores or devices, which only some nodes have. */
     public boolean requestsParts() {
         return coreCount > 0 || requestsDevices();
     }
@@ -130,7 +130,8 @@ public final class GroupRequest {
     }
 
     /**
-     * The same for a caller that has no {@link Occupancy} yet. Ports need one only if they collide, which is rare.
+     * What the node offers, for a caller that has no {@link Occupancy} yet. Ports need the occupancy only if they
+     * collide, which is rare.
      *
      * @param mayBeHeld false only if no allocation holds a port with this number, on any address
      */
@@ -176,7 +177,7 @@ public final class GroupRequest {
         return false;
     }
 
-    /** Whether it needs devices at most: no ports, no cores. */
+    /** Whether the group needs no ports and no cores, and so at most devices. */
     public boolean isDevicesOnly() {
         return network.ports().isEmpty() && coreCount == 0;
     }

@@ -18,7 +18,7 @@ public sealed interface NodeOffer {
      * @param isAmount whether it is a named amount, and the node meets all other needs
      */
     record Missing(CodedReason what, boolean isAmount) implements NodeOffer {
-        /** Something other than a named amount. */
+        /** The lack of something other than a named amount. */
         public Missing(CodedReason what) {
             this(what, false);
         }

@@ -117,7 +117,7 @@ final class PortAssigner {
         return taken;
     }
 
-    /** {@code address}: null = any. */
+    /** Whether {@code own} has the port on this address; null = on any address. */
     private static boolean has(List<Held.Port> own, int number, @Nullable String address) {
         for (Held.Port port : own) {
             if (port.number() == number && (address == null || address.equals(port.address()))) {

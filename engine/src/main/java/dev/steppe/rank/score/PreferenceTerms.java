@@ -30,7 +30,8 @@ public record PreferenceTerms(
     /**
      * The best terms of any node. A spread term of 0 is left out of the mean, so such nodes count separately.
      *
-     * @param affinityWithoutSpread the highest among the nodes whose spread term is 0, or {@link #NO_NODE}
+     * @param affinityWithoutSpread the highest affinity term among the nodes whose spread term is 0, or
+     *     {@link #NO_NODE}
      * @param affinity with {@code spread}, the highest sum among the other nodes; or {@link #NO_NODE}
      */
     public record Best(int affinityWithoutSpread, int affinity, int spread) {

@@ -45,8 +45,10 @@ final class SpreadValues {
     private boolean isUnused;
 
     /**
-     * @param weights sum of the weights of all spreads of the group, above 0
-     * @param count of the group
+     * The values of one spread, without allocations.
+     *
+     * @param weights the sum of the weights of all spreads of the group, above 0
+     * @param count the count of the group
      */
     SpreadValues(Spread spread, int weights, int count, NodeReader reader, NodePartition partition, StateView view) {
         this.spread = spread;

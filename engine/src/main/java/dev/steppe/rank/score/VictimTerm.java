@@ -37,7 +37,7 @@ public final class VictimTerm {
         return ofNet(netPriority(priorities));
     }
 
-    /** The same from the highest of the priorities and their sum. */
+    /** The term, computed from the highest of the priorities and their sum. */
     public static int of(int highest, long sum) {
         return ofNet(netPriority(Math.max(1, highest), sum));
     }

@@ -24,13 +24,13 @@ final class AffinityCost implements PlacementCost {
     private final double guard;
     /** By item, the number of its list of affinities. */
     private final int[] lists;
-    /** By item, in millionths; the lowest possible if it has no node. */
+    /** The affinity score of each item at the start, in millionths; the lowest possible if the item has no node. */
     private final int[] scoresAtStart;
 
     private final PairCache scores;
     private final boolean isEmpty;
 
-    /** {@code guard}: the further weight of a loss since the start. */
+    /** The cost for this roster; {@code guard} is the further weight of a loss since the start. */
     AffinityCost(Roster roster, double weight, double guard, boolean countsWanted) {
         this.weight = weight;
         this.guard = guard;
@@ -72,7 +72,7 @@ final class AffinityCost implements PlacementCost {
         return all;
     }
 
-    /** Returns its figures. */
+    /** Adds this cost to the problem, and returns its figures. */
     List<Figure> addTo(Problem problem) {
         if (isEmpty) {
             return List.of();

@@ -20,7 +20,7 @@ final class ChangeCheck {
     /** The most passes over the refused moves, each of which may have become valid after later ones. */
     private static final int PASSES_MAX = 16;
 
-    /** In the order in which they were accepted. */
+    /** The accepted changes, in the order in which they were accepted. */
     final List<Accepted> accepted = new ArrayList<>();
 
     final List<Entry> refused = new ArrayList<>();

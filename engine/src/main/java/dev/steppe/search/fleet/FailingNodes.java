@@ -47,7 +47,7 @@ final class FailingNodes {
         return closed.get(node);
     }
 
-    /** The other nodes that take no moves of the job. Read-only. */
+    /** The nodes that take no moves of this job, apart from the nodes that are closed to all jobs. Read-only. */
     BitSet closedTo(JobKey job) {
         return byJob.getOrDefault(job, NO_NODES);
     }

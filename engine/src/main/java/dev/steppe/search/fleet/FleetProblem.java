@@ -110,7 +110,7 @@ final class FleetProblem {
         }
     }
 
-    /** What a move has to copy or to build up again. */
+    /** The memory and disk that a move has to copy or to build up again. */
     private static long sizeOf(Entry entry) {
         return entry.amounts.memoryMb() + entry.amounts.diskMb();
     }
@@ -212,7 +212,10 @@ final class FleetProblem {
         return used;
     }
 
-    /** The youngest first: of allocations that a check refuses beside each other, the oldest stays. */
+    /**
+     * Marks the misplaced allocations, the youngest first. So among allocations that a check refuses beside each other,
+     * the oldest stays.
+     */
     private void markMisplaced() {
         boolean seesNeighbours = request.checks().seeNeighbours();
         for (int item = roster.entries.size() - 1; item >= 0; item--) {

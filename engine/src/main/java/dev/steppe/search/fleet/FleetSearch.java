@@ -41,11 +41,11 @@ public final class FleetSearch {
     public enum Mode {
         /** Moves in a valid order, after which the wanted allocations fit. */
         MOVES,
-        /** The same without an order. */
+        /** Moves without an order, after all of which the wanted allocations fit. */
         ARRANGEMENT,
         /** Nodes for the wanted allocations, beside the live ones. */
         PLACEMENT,
-        /** The same without regard to the distance between replicas. */
+        /** Nodes for the wanted allocations, without regard to the distance between replicas. */
         PACKING;
 
         boolean places() {
@@ -126,7 +126,7 @@ public final class FleetSearch {
         return check;
     }
 
-    /** In their order. */
+    /** The moves in their order. */
     public List<Move> moves() {
         return moved().map(FleetSearch::moveOf).toList();
     }

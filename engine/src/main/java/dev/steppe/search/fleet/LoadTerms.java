@@ -31,7 +31,9 @@ final class LoadTerms {
     private final List<Balance> balances = new ArrayList<>();
     private final List<Figure> figures = new ArrayList<>();
 
-    /** Each array is by node. Squares up to {@code tolerated} are free. */
+    /**
+     * The balance of one measure. Each array is by node, and squared distances up to {@code tolerated} cost nothing.
+     */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Balance(int measure, double[] shares, double[] factors, double[] tolerated) {}
 
@@ -42,7 +44,7 @@ final class LoadTerms {
         loads = measures.loads(item -> roster.entries.get(item).start);
     }
 
-    /** Returns the figures of the terms. */
+    /** Adds the terms to the problem, and returns their figures. */
     List<Figure> addTo(Problem problem) {
         goal.balances().forEach((name, weight) -> {
             balances.add(balanceOf(name, weight, measures.meanNeed(measures.measure(name)), false));
@@ -64,7 +66,10 @@ final class LoadTerms {
         return figures;
     }
 
-    /** A resource that is hardly used counts no more for each per cent than those that are evened out. */
+    /**
+     * Adds balances that preserve the resources which the goal does not even out. For each per cent, a hardly used
+     * resource counts no more than the resources that are evened out.
+     */
     private void preserveOthers(List<String> evened) {
         double weight = PRESERVED
                 * evened.stream()

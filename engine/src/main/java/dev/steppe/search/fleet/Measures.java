@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class Measures implements Inventory {
     private static final Set<String> ALWAYS = Set.of("cpu", "memory", "disk", RebalanceGoal.COUNT);
 
-    /** By node. */
+    /** The capacity vector of each node. */
     final long[][] capacities;
-    /** By item; replicas share one array. */
+    /** The need vector of each item; replicas share one array. */
     final long[][] needs;
 
     final long[][] needsAtHome;
@@ -41,7 +41,7 @@ final class Measures implements Inventory {
     private final List<String> names;
     private final List<String> transients;
 
-    /** {@code asked}: the measures that terms will read; null = any. */
+    /** The vectors of the roster; {@code asked} are the measures that terms will read, or null for any. */
     Measures(Roster roster, @Nullable Collection<String> asked, List<String> transients) {
         this.roster = roster;
         this.transients = transients;

@@ -37,13 +37,16 @@ final class NodeEligibility implements Problem.Eligibility {
     private final PlacementTrial trial;
     private final FailingNodes failing;
     private final GroupRequestCache requests;
-    /** Requirements hold all constraints, also each {@code distinct_property}. Look-up only. */
+    /**
+     * The kinds by their requirements, which include all constraints, also each {@code distinct_property}. Look-up
+     * only.
+     */
     private final Map<Requirements, Integer> kinds = new HashMap<>();
     /** By cohort, the kind of its members plus 1; 0 = unknown. */
     private final int[] kindsOfCohorts;
 
     private final List<Entry> samples = new ArrayList<>();
-    /** Created when a kind is first asked about. */
+    /** The test of each kind, created on its first use. */
     private final List<@Nullable IntPredicate> tests = new ArrayList<>();
 
     NodeEligibility(Roster roster, PlacementTrial trial, FailingNodes failing) {
@@ -54,12 +57,12 @@ final class NodeEligibility implements Problem.Eligibility {
         kindsOfCohorts = new int[roster.cohorts.size()];
     }
 
-    /** 0 for an allocation whose group no longer exists; no node allows it. */
+    /** The allocation's kind; 0 if its group no longer exists, and no node allows that kind. */
     int kindOf(Entry entry) {
         Cohort cohort = entry.cohort;
         if (cohort.sample == null) {
             return 0;
-        } else if (!cohort.group().needs().volumes().isEmpty()) { // They may depend on its ordinal and its own claim.
+        } else if (!cohort.group().needs().volumes().isEmpty()) { // Volumes may depend on its ordinal and own claim.
             return add(entry);
         } else if (!entry.isWanted() && failing.closedTo(entry.slot.job()).get(entry.home)) { // It may stay there.
             return add(entry);
@@ -126,7 +129,9 @@ final class NodeEligibility implements Problem.Eligibility {
         return node -> volumes.refusal(view.nodeAt(node)) == null;
     }
 
-    /** A node that lacks the property of a {@code distinct_property} takes no allocation. */
+    /**
+     * The properties of the cohort's {@code distinct_property} constraints. A node that lacks one takes no allocation.
+     */
     private static List<String> propertiesOf(Cohort cohort) {
         return Stream.concat(cohort.job().constraints().stream(), cohort.group().constraints().stream())
                 .filter(constraint -> constraint.operator() == Constraint.Operator.DISTINCT_PROPERTY)
@@ -134,7 +139,7 @@ final class NodeEligibility implements Problem.Eligibility {
                 .toList();
     }
 
-    /** Its ports, cores and devices. */
+    /** The ports, cores and devices that the cohort needs. */
     GroupRequest requestOf(Cohort cohort) {
         return requests.of(cohort.group(), GroupRequest.Rules.in(view, /* isOversubscribed= */ false));
     }

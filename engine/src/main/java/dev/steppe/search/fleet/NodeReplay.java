@@ -40,7 +40,7 @@ final class NodeReplay implements Problem.NodeCheck {
         }
     }
 
-    /** Makes it the check of the items that need one. */
+    /** Makes a replay the check of the items that need it. */
     static void addTo(Problem problem, Roster roster, NodeEligibility eligibility, PluginChecks all) {
         List<NeighbourCheck> checks = PluginChecks.ofNeighbours(all.all());
         NodeReplay replay = null;

@@ -36,7 +36,7 @@ final class OutcomeReport {
         after = IntStream.range(0, entries.size()).map(search::nodeOf).toArray();
     }
 
-    /** Takes the violations of the embedder's rules. */
+    /** The outcome, given the numbers of violations of the embedder's rules. */
     FleetSearch.Outcome of(long violationsBefore, long violationsAfter) {
         int[] before = fleet.roster.starts();
         List<String> figures = new ArrayList<>();
@@ -87,7 +87,10 @@ final class OutcomeReport {
         return "";
     }
 
-    /** A plan that stops early leaves much undone that nothing else prevents, so then only pins are reported. */
+    /**
+     * The obstacles to a better result. A search that stops early leaves much undone that nothing else prevents, so
+     * then only pins are reported.
+     */
     private List<MoveObstacle> hindrances(boolean hasEnded) {
         for (Hindrance hindrance : search.hindrances()) {
             Entry entry = entries.get(hindrance.item());

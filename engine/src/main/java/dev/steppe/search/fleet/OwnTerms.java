@@ -25,7 +25,7 @@ public record OwnTerms(
         List<String> transients) {
     public static final OwnTerms NONE = new OwnTerms(List.of(), List.of(), List.of(), List.of(), List.of());
 
-    /** Beside a larger cost, a double has no digits left for the others. */
+    /** The largest usable cost: beside a larger cost, a double has no digits left for the others. */
     private static final double COST_MAX = 1e18;
 
     /** How one term is created for a search. */
@@ -80,7 +80,7 @@ public record OwnTerms(
         }
     }
 
-    /** In the order of {@link #rules}, each at the origin. */
+    /** New instances of the {@link #rules}, in their order, each with all allocations at their origins. */
     List<ArrangementRule> newRules(Inventory inventory) {
         return rules.stream()
                 .<ArrangementRule>map(term -> new CheckedRule(term, inventory))

@@ -27,16 +27,16 @@ record Pin(Kind kind, String reason, boolean isObstacle) {
         return new Pin(Kind.PINNED, reason, true);
     }
 
-    /** By the state of the allocation and of its job; null if that allows a move. */
+    /** The pin that follows from the state of the allocation and of its job; null if that state allows a move. */
     static @Nullable Pin of(Allocation row, StateView view) {
         CodedReason obstacle = MoveRules.obstacle(view, row, true);
         return obstacle == null ? null : because(obstacle.text());
     }
 
-    /** If a move would lose the group's data, or restart or scatter its gang; else null. */
+    /** The pin of a group whose move would lose its data, or restart or scatter its gang; else null. */
     static @Nullable Pin of(Job job, TaskGroup group) {
         GroupNeeds needs = group.needs();
-        Topology topology = Topology.of(job); // The planner's check knows only one that is required.
+        Topology topology = Topology.of(job); // The planner's check knows only required topologies.
         if (MemberLoss.of(job) == MemberLoss.RESTART) {
             return because("its gang would restart whole");
         } else if (!topology.isNone() && !topology.isRequired()) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Roster {
     final StateView view;
     final List<Entry> entries = new ArrayList<>();
-    /** In the order of their first entries. */
+    /** The cohorts in the order of their first entries. */
     final List<Cohort> cohorts = new ArrayList<>();
 
     private final Map<JobKey, List<Cohort>> byJob = new LinkedHashMap<>();
@@ -73,7 +73,7 @@ final class Roster {
         final int item;
         final Cohort cohort;
         final Allocation.Slot slot;
-        /** Null if it is wanted. */
+        /** The live allocation; null for a wanted allocation. */
         final @Nullable Allocation row;
 
         final int home;

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 final class SiblingTerms {
     /** The weight of a spread that states none. */
     private static final double DEFAULT_SPREAD_WEIGHT = 50;
-    /** For each further pair of replicas on a node: less than evening out a count gains, and more than fine tuning. */
+    /**
+     * The cost of each further pair of replicas on a node: less than evening out a count gains, and more than fine
+     * tuning.
+     */
     private static final double CLOSER_REPLICAS = 0.5;
     /** Where only prices are saved, each replica beside a further one costs about this part of the lowest price. */
     private static final double CLOSER_IN_PRICES = 0.01;
@@ -55,7 +58,12 @@ final class SiblingTerms {
     private final List<Share> spreads = new ArrayList<>();
     private final SortedMap<String, List<Share>> distances = new TreeMap<>();
 
-    /** {@code ofNode}: null = each node is a value. {@code readyCount}: how many values the ready nodes have. */
+    /**
+     * The values of an attribute.
+     *
+     * @param ofNode the number of each node's value; null = each node is a value
+     * @param readyCount how many values the ready nodes have
+     */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Values(int @Nullable [] ofNode, List<String> texts, int readyCount) {}
 
@@ -122,7 +130,10 @@ final class SiblingTerms {
         }
     }
 
-    /** A port counts once for a node, although one with several addresses may give it more often. */
+    /**
+     * Adds a limit for each static port. A port counts once for a node, although a node with several addresses could
+     * assign it more often.
+     */
     private void addPorts() {
         Map<Integer, List<Entry>> holders = new TreeMap<>();
         for (Cohort cohort : roster.cohorts) {
@@ -164,7 +175,7 @@ final class SiblingTerms {
      *
      * @param guard the cost of making one worse; 0 if the goal preserves nothing
      * @param priceMin the lowest cost of a node in use; 0 if nodes cost nothing
-     * @param guardsDistance whether that holds for replicas on one node too
+     * @param guardsDistance whether the guard also applies to replicas on one node
      * @param countsWanted false if the wanted allocations are placed later, by the planner
      */
     void addCosts(double guard, double priceMin, boolean guardsDistance, boolean countsWanted) {
@@ -190,7 +201,10 @@ final class SiblingTerms {
         }
     }
 
-    /** A job with one group for each member, as quorums are often written, has replicas too. */
+    /**
+     * Keeps a job's groups of one allocation apart. Quorums are often written with one group for each member, so these
+     * are replicas too.
+     */
     private void keepSinglesApart(List<Cohort> job, double guard, double priceMin, boolean countsWanted) {
         if (job.size() == 1) {
             return;
@@ -207,7 +221,10 @@ final class SiblingTerms {
         }
     }
 
-    /** Pairs grow with the square of the replicas, and prices have any unit, so a fixed cost could outweigh them. */
+    /**
+     * The cost of a further pair of replicas on a node. It is scaled to the prices, which have any unit: pairs grow
+     * with the square of the replicas, so a fixed cost could outweigh them.
+     */
     private double costOfCloser(int memberCount, double priceMin) {
         return priceMin > 0 && goal.balances().isEmpty()
                 ? Math.min(CLOSER_REPLICAS, CLOSER_IN_PRICES * priceMin / memberCount)
@@ -227,7 +244,7 @@ final class SiblingTerms {
         }
     }
 
-    /** The job's spread overrides the group's over the same attribute. */
+    /** The cohort's spreads; the job's spread overrides the group's over the same attribute. */
     private static Iterable<Spread> spreadsOf(Cohort cohort) {
         Map<String, Spread> all = new LinkedHashMap<>();
         cohort.group().preferences().spreads().forEach(spread -> all.put(spread.attribute(), spread));

@@ -5,6 +5,6 @@ package dev.steppe.search.spi;
  * one. A goal that repairs also removes them.
  */
 public interface ArrangementRule extends MoveListener {
-    /** After the moves so far: 0 or more. Keep it up to date in {@link #move}. */
+    /** The number of violations after the moves so far: 0 or more. Keep it up to date in {@link #move}. */
     int violationCount();
 }

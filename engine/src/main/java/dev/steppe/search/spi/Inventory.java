@@ -11,10 +11,10 @@ public interface Inventory {
 
     int nodeCount();
 
-    /** In the order in which the nodes were given. */
+    /** The node with this number; nodes are numbered in the order in which they were given. */
     Node node(int node);
 
-    /** Those that run, whether or not they may move, and those that are to be placed. */
+    /** The number of allocations that run, whether or not they may move, plus those that are to be placed. */
     int allocationCount();
 
     Allocation.Slot slot(int allocation);
