@@ -78,7 +78,7 @@ public final class AgentWiring implements RoleListener {
             int entryMaxBytes,
             @Nullable HeartbeatConfig heartbeats,
             Retention retention) {
-        /** With heartbeats every {@code heartbeatMs}; 0 if nodes send none. */
+        /** Creates the settings for heartbeats every {@code heartbeatMs}; 0 if nodes send none. */
         public Scheduling(
                 List<Planner> planners,
                 ApplierConfig.Closing closing,
@@ -114,7 +114,7 @@ public final class AgentWiring implements RoleListener {
      */
     public record Environment(
             EpochClock wallClock, ServerWatch watch, long ticketBase, Entropy entropy, ServerMeter meter) {
-        /** For a simulated log, whose stages take no time. */
+        /** Creates the environment for a simulated log, whose stages take no time. */
         public Environment(EpochClock wallClock, ServerWatch watch, long ticketBase, Entropy entropy) {
             this(wallClock, watch, ticketBase, entropy, new ServerMeter(() -> 0));
         }
@@ -157,7 +157,10 @@ public final class AgentWiring implements RoleListener {
             return leader;
         }
 
-        /** The current planners, for the thread that runs all agents. One that is kept holds rows on the heap. */
+        /**
+         * The current planners, for the thread that runs all agents. A planner that the caller retains keeps rows on
+         * the heap.
+         */
         public List<Planner> planners() {
             return planners.stream().map(PlannerAgent::planner).toList();
         }
@@ -172,7 +175,7 @@ public final class AgentWiring implements RoleListener {
             return pendingRegistrations;
         }
 
-        /** In the order of one duty cycle. */
+        /** All agents, in the order of one duty cycle. */
         public List<Agent> all() {
             return List.copyOf(all);
         }
@@ -208,8 +211,8 @@ public final class AgentWiring implements RoleListener {
     }
 
     /**
-     * The same for a server that agrees to no level above {@code maxLevel}, and publishes a view for each command while
-     * {@code needsEveryEntry} holds.
+     * Creates the state machine for a server that agrees to no level above {@code maxLevel}. It publishes a view for
+     * each command while {@code needsEveryEntry} holds.
      */
     public SpeculativeStateMachine<CommandOutcome> newStateMachine(
             HistorySink history, int maxLevel, ReplayAudit audit, BooleanSupplier needsEveryEntry) {
@@ -330,7 +333,10 @@ public final class AgentWiring implements RoleListener {
         }
     }
 
-    /** A restore begins a term for the leader's tasks, which then know nothing of the old state. */
+    /**
+     * Publishes a committed view. A restore begins a new term for the leader's tasks, so that they forget the old
+     * state.
+     */
     private void onCommitted(StateView view) {
         views.accept(view);
         boolean isRestored = view.shift().term() != shift.term();

@@ -56,7 +56,7 @@ final class AppendedView {
         return isCommitted;
     }
 
-    /** Its entries are committed; returns the rows, which everybody may now read. On the apply agent. */
+    /** Marks the view as committed, and returns its rows, which everybody may now read. On the apply agent. */
     StateView commit() {
         isCommitted = true;
         return state;

@@ -102,7 +102,7 @@ final class ApplierAgent implements WakeableAgent {
         return planQueues.stream().mapToInt(Mailbox::waitingCount).sum();
     }
 
-    /** This server leads in {@code newTerm}, or follows. Any thread; false if the mailbox is full. */
+    /** Reports that this server leads or follows in {@code newTerm}. Any thread; false if the mailbox is full. */
     boolean changeTerm(long newTerm) {
         return inbox.offer(new ApplierMessage.TermChanged(newTerm));
     }

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 final class Autopilot {
     private static final long PERIOD_MS = 10_000;
 
-    /** A check that is later than this follows a pause of the leader. */
+    /** A check that is overdue by more than this means that the leader was paused. */
     private static final long PAUSE_MAX_MS = 60_000;
 
     private static final System.Logger LOG = System.getLogger("dev.steppe");
@@ -140,7 +140,7 @@ final class Autopilot {
         };
     }
 
-    /** Rules that cannot be read remove nobody. */
+    /** The autopilot's settings; the defaults, which remove no server, if their row is unreadable. */
     private static AutopilotConfig configOf(StateView view) {
         try {
             return AutopilotConfig.of(view);

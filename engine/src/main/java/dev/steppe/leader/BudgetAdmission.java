@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BudgetAdmission {
     /**
-     * While this part of the budget is history that awaits its collection, new work leaves as much free below its mark.
-     * A state that is full of history thus stays below the mark, above which the next leader would spare that history.
+     * A divisor of the budget that gives the margin. While more than the margin is history that awaits its collection,
+     * new work must leave the margin free below its mark. A state that is full of history thus stays below the mark,
+     * above which the next leader would spare that history.
      */
     private static final int MARGIN_SHARE = 16;
 
@@ -57,7 +58,10 @@ final class BudgetAdmission {
         return trimmer;
     }
 
-    /** A report with those of its texts that have room; any other command as it is. Call it before {@link #admit}. */
+    /**
+     * Trims the texts of a report to the available room; returns any other command unchanged. Call it before
+     * {@link #admit}.
+     */
     Command fitted(Command command, StateView view) {
         return trimmer.fit(command, view, inFlightBytes, reportedBytes, budget.bytes());
     }

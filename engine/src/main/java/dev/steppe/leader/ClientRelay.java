@@ -26,7 +26,7 @@ import java.util.function.LongFunction;
  * could overtake the newer request of a client that has connected again. Owned by the leader agent.
  */
 final class ClientRelay {
-    /** Above the ids of this server's own requests, which share the link. */
+    /** The first id of a relayed request; above the ids of this server's own requests, which share the link. */
     private static final long FIRST_REQUEST_ID = 1L << 62;
     /** Each client keeps about three requests open. */
     private static final int OPEN_MAX = 65_536;
@@ -51,7 +51,7 @@ final class ClientRelay {
                 members::clockMs);
     }
 
-    /** On the leader: the request as its client has sent it, with a response that finds its way back. */
+    /** Unwraps a relayed request on the leader, and wraps its response for the relaying server. */
     static LeaderMessage.Request unwrap(Relayed relayed, Consumer<Answer> onResponse) {
         long clientId = relayed.clientId();
         return new LeaderMessage.Request(
@@ -64,10 +64,10 @@ final class ClientRelay {
     }
 
     /**
-     * Passes the request on; false if it is not that of a client.
+     * Relays the request; returns false if it does not come from a client.
      *
-     * @param isDetour whether the client has other servers, to which it turns if this one reaches no leader that takes
-     *     relayed requests
+     * @param isDetour whether the client has other servers, which it tries if this server reaches no leader that
+     *     accepts relayed requests
      */
     boolean relay(LeaderMessage.Request request, boolean isDetour) {
         Principal client = request.principal();
@@ -111,7 +111,9 @@ final class ClientRelay {
         }
     }
 
-    /** Whether the client must learn of the refusal, since it then sends the same in messages of an earlier level. */
+    /**
+     * Whether the client must learn of the refusal, since it then resends the report in messages of an earlier level.
+     */
     private static boolean hasOlderForm(Ask request, Answer response) {
         return response instanceof Refused
                 && request instanceof GatewayMessage.Propose propose
@@ -140,7 +142,10 @@ final class ClientRelay {
         return workCount;
     }
 
-    /** Until the first entry arrives, Raft names no leader: the configured servers do. */
+    /**
+     * The route to the leader. Raft knows no leader until the first entry arrives, so a joining server asks the
+     * configured servers.
+     */
     private final class JoiningRoute implements LeaderRequests.Route {
         private final LeaderRequests.Route ofMember;
 

@@ -10,14 +10,14 @@ import dev.steppe.state.StateReads;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides like a leader, for whoever writes commands to a log without one. Holds nothing. */
+/** Makes the leader's decisions for callers that write commands to a log without a leader. Has no state. */
 public final class Decisions {
     private Decisions() {}
 
     /**
-     * A report with the evaluations that it causes, a collection with those of its rows that may go, a registration
-     * with what its nodes have lost, or a launch with whether it overlaps. Other commands stay, as do those that carry
-     * a decision, and all below level 5.
+     * Adds the leader's decision to a command: to a report the evaluations that it causes, to a collection the rows
+     * that may be deleted, to a registration what its nodes have lost, and to a launch whether it overlaps. Returns
+     * other commands unchanged, as well as commands that already carry a decision, and all commands below level 5.
      *
      * @param viewIndex the last entry that {@code view} has
      * @param nowMs log time

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Responses of the leader that wait until the view of this server has their entry, so that whoever gets one finds its
- * effect there. Owned by the leader agent.
+ * Holds back responses of the leader until the view of this server has their entry, so that the caller can read its own
+ * write. Owned by the leader agent.
  */
 final class DeferredResponses {
     /** How long a response waits for the view. */
@@ -31,7 +31,7 @@ final class DeferredResponses {
         this.lagReason = lagReason;
     }
 
-    /** Gives the response once {@code viewIndex}, or that of a later view, has reached its entry. */
+    /** Delivers the response once {@code viewIndex}, or the index of a later view, has reached the response's entry. */
     void add(Answer response, Consumer<Answer> onResponse, long viewIndex, long nowMs) {
         Answer plain = response instanceof GatewayMessage.Applied applied ? applied.accepted() : response;
         if (plain instanceof Accepted accepted && accepted.index() > viewIndex) {
@@ -46,8 +46,8 @@ final class DeferredResponses {
     }
 
     /**
-     * Gives the responses whose entries are in the view of {@code viewIndex}, and gives up those that have waited too
-     * long, such as on a server that was removed from its region. Returns the number of responses.
+     * Delivers the responses whose entries are in the view of {@code viewIndex}. Requests that have waited too long,
+     * such as on a server that was removed from its region, end as {@code Unknown}. Returns the number of responses.
      */
     int doWork(long viewIndex, long nowMs) {
         int answeredCount = 0;

@@ -15,7 +15,7 @@ final class EpochStarter {
     private static final long CHECK_EVERY_MS = 60_000;
 
     private static final long DRIFT_MAX_MS = 1_000;
-    /** Jumps between two checks that begin an epoch at once: a wrong time, and its correction. */
+    /** How many clock jumps between two checks begin an epoch at once: a wrong time, and its correction. */
     private static final int JUMPS_MAX = 2;
 
     private final Proposals proposals;
@@ -39,7 +39,7 @@ final class EpochStarter {
         doWork(level, nowMs);
     }
 
-    /** {@code level}: at which a command that is proposed now will be applied. */
+    /** Begins an epoch if one is due. A command that is proposed now will be applied at {@code level}. */
     int doWork(int level, long nowMs) {
         if (!ApplyRule.KEEPS_TIMELINE.holdsAt(level)) {
             return 0;

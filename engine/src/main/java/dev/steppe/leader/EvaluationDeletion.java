@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator's deletion of evaluations means for the log. Reads a view, and holds nothing. */
+/** Translates an operator's deletion of evaluations into commands for the log. Reads a view, and has no state. */
 final class EvaluationDeletion {
-    /** Evaluations of one request: the entry that cancels them must not become too large. */
+    /** The most evaluations in one request: the entry that cancels them must not become too large. */
     static final int ROWS_MAX = 8_192;
 
     private static final Cutoffs ANY_AGE =
@@ -21,7 +21,7 @@ final class EvaluationDeletion {
 
     private EvaluationDeletion() {}
 
-    /** Why nothing is deleted; null if everything can be. */
+    /** Why the deletion is refused as a whole; null if all evaluations can be deleted. */
     static @Nullable Refusal refusal(List<Long> ids, StateView view) {
         if (!view.config().pausesPlanning()) {
             return Refusal.of(RefusalCode.PLANNING_NOT_PAUSED);
@@ -41,7 +41,7 @@ final class EvaluationDeletion {
         return null;
     }
 
-    /** Ends those that are open, by the leader of {@code term}; null if none is. */
+    /** The command with which the leader of {@code term} cancels the open evaluations; null if none is open. */
     static @Nullable Command cancellation(List<Long> ids, long term, StateView view) {
         List<Conclusion> cancelled = new ArrayList<>();
         for (long id : ids) {
@@ -53,7 +53,7 @@ final class EvaluationDeletion {
         return cancelled.isEmpty() ? null : new Command.ConcludeEvaluations(term, cancelled);
     }
 
-    /** Removes them, once {@code view} shows that they have ended. */
+    /** The command that removes the evaluations, once {@code view} shows that they have ended. */
     static Command removal(List<Long> ids, StateView view) {
         Command all = new Command.Collect(ANY_AGE, List.of(), List.of(), ids, List.of(), List.of());
         return Decisions.of(all, view, view.index(), view.logTimeMs());

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class EvaluationDispatcher {
     private static final System.Logger LOG = System.getLogger("dev.steppe");
     private static final int DRAIN_MAX = 512;
-    /** Conclusions, or new evaluations, in one entry. */
+    /** The most conclusions, or new evaluations, in one entry. */
     private static final int ROWS_MAX = 256;
 
     private static final long WARNING_PERIOD_MS = 600_000;
@@ -67,14 +67,14 @@ final class EvaluationDispatcher {
     private final List<Command.CreateEvaluations.Asked> followUps = new ArrayList<>();
     /** Open evaluations on which a planner threw an exception. Only for lookup, never iterated. */
     private final Set<Long> failedOnce = new HashSet<>();
-    /** What the planners were shown on views that are not committed yet, oldest first. */
+    /** The states of the queue that the planners received for views that are not committed yet, oldest first. */
     private final ArrayDeque<Shown> uncommittedQueues = new ArrayDeque<>();
 
     // The depths after the last duty cycle, for other threads.
     private final AtomicInteger readyCount = new AtomicInteger();
     private final AtomicInteger leaseCount = new AtomicInteger();
 
-    /** Null while this server follows. */
+    /** The newest view that the dispatcher has seen; null while this server follows. */
     private @Nullable AppendedView view;
 
     /** A slice of the sweep that is examined, and not judged yet. */
@@ -84,7 +84,7 @@ final class EvaluationDispatcher {
     private @Nullable QueueView plannersQueue;
     private volatile @Nullable QueueView committedQueue;
     private @Nullable StateBudget budget;
-    /** Whether a view of this term has shown a placement, from whose id those of heirs go on. */
+    /** Whether a view has shown a placement of this term, whose id the allocation ids of heirs continue. */
     private boolean hasPlaced;
 
     private long nextWarningMs;
@@ -118,7 +118,7 @@ final class EvaluationDispatcher {
         budget = newBudget;
     }
 
-    /** Those of the planners. */
+    /** The plugin checks of the planners. */
     PluginChecks checks() {
         return checks;
     }
@@ -172,7 +172,7 @@ final class EvaluationDispatcher {
             return false;
         }
         int countBefore = scaling.activeCount();
-        // What the last cycle has left counts, not what has just arrived.
+        // Only evaluations that the last cycle left waiting count as a backlog, not new arrivals.
         boolean waits = !isPaused && (readyCount.getPlain() > 0 || leases.hasUnstarted());
         scaling.update(waits, leases.heldUpCount(), !leases.isFirstBusy(), state.nodeCount(), nowMs);
         if (scaling.activeCount() != countBefore) {
@@ -308,7 +308,7 @@ final class EvaluationDispatcher {
                 : broker.heirsOf(room, proposals.workInFlight().highestPriority(state));
     }
 
-    /** The entry with these heirs is applied or lost. */
+    /** Reports that the entry with these heirs was applied or lost. */
     void onHandOver(List<Heir> heirs) {
         if (catchUp() != null) {
             broker.onHandOver(heirs, nowMs);
@@ -368,7 +368,10 @@ final class EvaluationDispatcher {
         }
     }
 
-    /** Planners must know of a claim before they get a lease that it concerns. Returns whether it is news. */
+    /**
+     * Publishes the queue's claims to the planners, which must know of a claim before they get a lease that it
+     * concerns. Returns whether the queue has changed.
+     */
     @SuppressWarnings("ReferenceEquality") // The queue returns the same object while nothing changes.
     private boolean show(AppendedView current, @Nullable QueueView queue) {
         if (queue == plannersQueue) {
@@ -382,7 +385,7 @@ final class EvaluationDispatcher {
         return true;
     }
 
-    /** The evaluations that awaited a planner, or were with one, after the last duty cycle. */
+    /** The number of evaluations that were ready or leased after the last duty cycle. */
     int unplannedCount() {
         return readyCount.getPlain() + leaseCount.getPlain();
     }
@@ -422,8 +425,8 @@ final class EvaluationDispatcher {
     }
 
     /**
-     * A job that runs to completion keeps every attempt until it ends, so it can outgrow what admission has counted.
-     * The ended allocations of other jobs are collected.
+     * Whether the evaluation's job runs to completion and is not stopped. Such a job keeps every attempt until it ends,
+     * so it can outgrow what admission has counted. The ended allocations of other jobs are collected.
      */
     private boolean addsHistory(Evaluation evaluation, StateView state) {
         JobVersion job = state.job(evaluation.job());
@@ -454,7 +457,7 @@ final class EvaluationDispatcher {
         }
     }
 
-    /** Leases that wait for a working planner do not expire. */
+    /** Extends the leases of a planner that is working, so that they do not expire while they wait for it. */
     private void extendAll(PlannerAgent planner) {
         for (Lease lease : leases.leasesToExtend(planner, nowMs)) {
             broker.extend(lease.evaluation().id(), lease.token(), nowMs);
@@ -494,7 +497,10 @@ final class EvaluationDispatcher {
         }
     }
 
-    /** False if the lease is of an earlier leadership: all leases were reset when this one began. */
+    /**
+     * Takes a lease back from its planner. Returns false if the lease belongs to an earlier term: all leases were reset
+     * when this term began.
+     */
     private boolean takeBack(PlannerAgent planner, Lease lease, long leaseTerm) {
         if (leaseTerm != term) {
             return false;

@@ -76,11 +76,11 @@ public final class FederationTasks {
     private static final int READS_MAX = 1_024;
     /** Queued intents of the rollout watcher; a watcher that exceeds this is faulty and is given up. */
     private static final int INTENTS_MAX = 65_536;
-    /** A rollout watcher that failed is started again after this long, after the next failure twice as long. */
+    /** The first delay before a failed rollout watcher is restarted. It doubles with each further failure. */
     private static final long RESTART_MIN_MS = 1_000;
 
     private static final long RESTART_MAX_MS = 300_000;
-    /** After this long without a failure, a restart follows soon again. */
+    /** After this long without a failure, the delay of a restart returns to its minimum. */
     private static final long SOUND_MS = 600_000;
 
     private final String region;
@@ -293,7 +293,7 @@ public final class FederationTasks {
         return acceptIntents() + execute();
     }
 
-    /** Starts a watcher that failed again, and tells a new one of open rollouts as fast as it takes them. */
+    /** Restarts a watcher that failed, and sends the open rollouts to a new watcher as fast as it accepts them. */
     private void watch(WatcherAgent agent, long nowMs) {
         WatcherAgent.Failure failure = agent.failure();
         if (failure.count() != failureCount) {
@@ -313,7 +313,7 @@ public final class FederationTasks {
         }
     }
 
-    /** The watcher cannot go on: it is started again after a while. */
+    /** Records a failure of the watcher, and schedules its restart after a back-off. */
     private void fail(String message) {
         long nowMs = raft.entryTimeMs();
         backOffMs = nowMs - failedMs > SOUND_MS ? RESTART_MIN_MS : Math.min(RESTART_MAX_MS, 2 * backOffMs);

@@ -87,7 +87,7 @@ final class GroupRequests {
         }
     }
 
-    /** The same, but responds at once if this server holds a lease and its view has all that is committed. */
+    /** Responds like {@link #read}, but at once if this server holds a lease and its view has all committed entries. */
     void readUnderLease(long requestId, Consumer<Answer> onResponse) {
         long leaseIndex = raft.leaseIndex();
         StateView view = published.get();
@@ -106,7 +106,7 @@ final class GroupRequests {
         };
     }
 
-    /** The response is given on the owner, like all others. */
+    /** Posts the response to the owner, on whose thread all responses are delivered. */
     private void post(Consumer<Answer> onResponse, Answer response) {
         if (!inbox.offer(new LeaderMessage.GroupResponse(onResponse, response))) {
             throw Invariant.broken(
@@ -234,7 +234,7 @@ final class GroupRequests {
         }
     }
 
-    /** This server leads no more: delayed changes are for its successor. */
+    /** Responds {@code NotLeader} to the delayed changes, since this server no longer leads. */
     void follow() {
         while (!delayed.isEmpty()) {
             Change change = delayed.removeFirst();

@@ -10,7 +10,8 @@ import dev.steppe.server.planning.ServerWatch;
 public record GuardedWatch(ServerWatch watch) implements ServerWatch {
     @Override
     public void written(int memberId, long lastIndex, int byteCount) {
-        watch.written(memberId, lastIndex, byteCount); // The log contains exceptions of this and the next two methods.
+        // The log itself catches the exceptions of this and the next two methods.
+        watch.written(memberId, lastIndex, byteCount);
     }
 
     @Override

@@ -23,7 +23,7 @@ final class IdentityRequests {
         this.inbox = inbox;
     }
 
-    /** Any thread. */
+    /** Sets the issuer. Any thread. */
     void connect(IdentityIssuer newIssuer) {
         issuer = newIssuer;
     }

@@ -44,7 +44,11 @@ final class JobAdmission {
     /** What goes to the log in place of a command, and who gets its outcome. */
     record Admitted(Command command, Proposals.OutcomeHandler handler) {}
 
-    /** @param isLeading whether this server leads, and {@code views} has all entries of earlier terms */
+    /**
+     * Creates the admission of one leader agent.
+     *
+     * @param isLeading whether this server leads, and {@code views} has all entries of earlier terms
+     */
     JobAdmission(Supplier<StateView> views, BooleanSupplier isLeading) {
         this.views = views;
         this.isLeading = isLeading;
@@ -66,7 +70,7 @@ final class JobAdmission {
         return search != null;
     }
 
-    /** The command that was next for the log may no longer be, so the view of its search is of no more use. */
+    /** Drops the open search. Its command may no longer be next for the log, so its view may become stale. */
     void dropSearch() {
         search = null;
     }
@@ -117,7 +121,10 @@ final class JobAdmission {
                 : new Admitted(EMPTY, new Whole(refusal, handler));
     }
 
-    /** A refusal may name a fault of the stored job instead, so it reads that job even if an admission does not. */
+    /**
+     * Whether an entry in flight changes a job that the decision reads. A refusal may name a fault of the stored job
+     * instead, so a refusal depends on that job even if an admission does not.
+     */
     private boolean readsChangingJob(Command command, boolean isRefused, StateView view) {
         return switch (command) {
             case Command.WithKeyValues combined -> readsChangingJob(combined.command(), isRefused, view);
@@ -130,7 +137,10 @@ final class JobAdmission {
         };
     }
 
-    /** A child that exists is not started again, so the policy passes its request unseen. */
+    /**
+     * Whether an entry in flight changes a child that the decision depends on. An existing child is not started again,
+     * so the policy admits its request unchecked.
+     */
     private boolean isChildChanging(@Nullable JobKey child, boolean isRefused, StateView view) {
         return child != null && (isRefused || view.job(child) != null) && inFlight.changes(child, view);
     }

@@ -27,10 +27,10 @@ final class JobExaminer {
 
     /** What a job costs besides its rows and nodes. */
     private static final int JOB_ROWS = 16;
-    /** What the report of its failure adds for a job that finds no node. */
+    /** The additional cost of a job that finds no node, for the report of its failure. */
     private static final int FAILURE_ROWS = 256;
 
-    /** So many finished tasks cost as much as a row. Smaller slices would mostly pay for waking the threads. */
+    /** How many finished tasks cost as much as one row. Smaller slices would mostly pay for waking the threads. */
     private static final int SKIPPED_PER_ROW = 16;
 
     /** A planner keeps its last view on the heap; it is dropped if real work holds up the pass for so many entries. */
@@ -94,7 +94,7 @@ final class JobExaminer {
         return outcome != null && RunOutcomes.isSuccess(outcome) && !view.isUnderWay(job.key());
     }
 
-    /** Returns the cost. */
+    /** Examines one job, adds its finding to {@code findings}, and returns the cost in rows. */
     private long examine(JobKey key, Slice slice, Planner model, List<Finding> findings) {
         StateView view = slice.view().uncommitted();
         JobVersion job = view.job(key);

@@ -30,7 +30,7 @@ final class JobSearch {
     /** The reads of one duty cycle, which take about a millisecond. The row of a job or an allocation is one read. */
     static final int READS_MAX = 32_768;
 
-    /** What the look-up of a job by its key costs. */
+    /** The cost in reads of looking up a job by its key. */
     private static final int LOOK_UP_READS = 8;
 
     private final Command command;
@@ -152,7 +152,7 @@ final class JobSearch {
         return refusal != null;
     }
 
-    /** Whether something of the job runs, or will run without another submission. */
+    /** Whether any part of the job runs, or will run without another submission. */
     private boolean usesNamespace(JobKey key, @Nullable Job spec) {
         return runsUntilStopped(key, spec)
                 || isUnderWay(key)
@@ -174,7 +174,9 @@ final class JobSearch {
         return staged != null;
     }
 
-    /** Even without allocations: a service may be scaled up, and a parent may get children. */
+    /**
+     * Whether the job is active even without allocations: a service may be scaled up, and a parent may get children.
+     */
     private boolean runsUntilStopped(JobKey key, @Nullable Job spec) {
         return spec != null
                 && (spec.lineage().isParent() || !spec.type().runsToCompletion())

@@ -24,13 +24,16 @@ import org.jspecify.annotations.Nullable;
  * counts only if a later pass repeats it and no planner has had the job in between: an evaluation may be on its way.
  */
 final class JobSweep {
-    /** The budget. A slice that exceeds its size, for the sake of one large job, is paid for by a longer pause. */
+    /** The sweep's budget. A slice that exceeds its size because of one large job is followed by a longer pause. */
     static final int ROWS_PER_MS = 20;
 
     /** Beyond this cost, a pass gives way to evaluations: a slice that follows a lease has a longer pause. */
     private static final long PROMPT_ROWS = 40_000;
 
-    /** With more jobs or nodes no pass is prompt: in a busy region it begins later, and gives way from its start. */
+    /**
+     * With more jobs or nodes than this, a pass in a busy region begins later, and gives way to evaluations from its
+     * start.
+     */
     private static final int PROMPT_COUNT = 1_000;
 
     static final int BUSY_PAUSE_FACTOR = 10;
@@ -38,9 +41,9 @@ final class JobSweep {
     /** For how long after a lease the region counts as busy. */
     private static final long BUSY_MS = 1_000;
 
-    /** From the start of a pass to that of the next, if the state has changed. */
+    /** The time from the start of a pass to the start of the next, if the state has changed. */
     private static final long PASS_MS = 2_000;
-    /** The same if only time has passed. */
+    /** The time between the starts of two passes, if only time has passed. */
     private static final long QUIET_PASS_MS = 300_000;
 
     private static final long GRACE_MS = 5_000;
@@ -62,7 +65,7 @@ final class JobSweep {
     private @Nullable Slice open;
 
     private static final class Suspect {
-        /** From when a finding is a repair. */
+        /** The time from which a repeated finding is repaired. */
         private long dueMs = UNCONFIRMED;
         /** Doubles with each repair, so that a job which evaluations do not help cannot fill the log. */
         private long graceMs = GRACE_MS;
@@ -82,7 +85,7 @@ final class JobSweep {
         open = null;
     }
 
-    /** A planner gets an evaluation of the job. */
+    /** Notes that a planner has leased an evaluation of the job, which voids an earlier finding. */
     void onLease(JobKey job) {
         hasLeased = true;
         Suspect suspect = suspects.isEmpty() ? null : suspects.get(job);
@@ -118,7 +121,7 @@ final class JobSweep {
         return open;
     }
 
-    /** False for a report on a slice of an earlier leadership. */
+    /** Whether the report is for the open slice; false for a slice of an earlier leadership. */
     boolean awaits(Report report) {
         return report.slice().equals(open);
     }

@@ -67,7 +67,7 @@ final class JobsInFlight {
         return entry;
     }
 
-    /** Undoes {@link #track} for a command that the log has not taken. */
+    /** Undoes {@link #track} for a command that the log has not accepted. */
     void forget(Proposals.OutcomeHandler tracked) {
         if (tracked instanceof Entry entry) {
             entry.end();
@@ -142,7 +142,7 @@ final class JobsInFlight {
         private final Command command;
         private final boolean isOfSettings;
         private final Proposals.OutcomeHandler handler;
-        /** Built for the first question: plain submissions ask none. Look-up only, never iterated. */
+        /** The jobs of the command, built on the first query; plain submissions make none. Never iterated. */
         private @Nullable Set<JobKey> jobs;
 
         private boolean hasEnded;

@@ -41,7 +41,11 @@ final class LargeResumption implements Proposals.OutcomeHandler {
     private int partCount;
     private long openIndex;
 
-    /** @param refusedIndex the entry with which the plain command was refused */
+    /**
+     * A request to resume a pipeline.
+     *
+     * @param refusedIndex the entry with which the plain command was refused
+     */
     record Request(long id, Command.ResumePipeline command, long refusedIndex, Consumer<Answer> onResponse) {}
 
     private enum Stage {
@@ -147,7 +151,10 @@ final class LargeResumption implements Proposals.OutcomeHandler {
         }
     }
 
-    /** This server cannot go on. Before the last part nothing has happened, so the sender tries again. */
+    /**
+     * Ends the request because this server cannot go on. Nothing is resumed before the last part, so until then the
+     * sender tries again.
+     */
     void abandon(String reason) {
         if (stage == Stage.OPENING || stage == Stage.OPEN) {
             lost(Proposals.Loss.UNKNOWN, reason);

@@ -105,7 +105,7 @@ public final class LeaderAgent implements WakeableAgent {
     private StateView seen;
     /** All requests posted until this log time have been handled. */
     private long handledUntilMs;
-    /** How many of the requests that waited at {@link #markMs} still do. */
+    /** How many of the requests that were queued at {@link #markMs} are still queued. */
     private int aheadCount;
 
     private long markMs;
@@ -376,7 +376,7 @@ public final class LeaderAgent implements WakeableAgent {
         return raft.leaseIndex() >= 0 && isStillElected();
     }
 
-    /** The leadership may have ended since it was confirmed. */
+    /** Serves a request whose leadership check has passed, unless the leadership has ended since. */
     private void serveIfLeading(LeaderMessage.Request request) {
         if (leading) {
             serve(request);
@@ -465,7 +465,7 @@ public final class LeaderAgent implements WakeableAgent {
                 || (request instanceof GatewayMessage.FindApiAddresses && isProxy());
     }
 
-    /** A server that was removed hears of no leader, and lets its clients go. */
+    /** Whether this is a non-voting member. A removed server hears of no leader, so it turns its clients away. */
     private boolean isProxy() {
         return isNonVoting && !raft.status().group().isRemoved();
     }
@@ -565,7 +565,7 @@ public final class LeaderAgent implements WakeableAgent {
                 + deferredResponses.doWork(published.get().index(), clockMs);
     }
 
-    /** A leader that holds reports back notices within a millisecond that they are due. */
+    /** Proposes the held reports if they are due. A leader that holds reports checks this every millisecond. */
     private int proposeReports(boolean sharesForce) {
         if (!cadence.isHolding()) {
             return 0;
@@ -580,8 +580,9 @@ public final class LeaderAgent implements WakeableAgent {
     }
 
     /**
-     * Changes of role arrive through the apply agent, which may be far behind. Meanwhile the view is stale, heartbeats
-     * may have gone to another leader, and the log accepts proposals again once this server is elected anew.
+     * Whether Raft still has this server as leader in the same term. Changes of role arrive through the apply agent,
+     * which may be far behind. Meanwhile the view is stale, heartbeats may have gone to another leader, and the log
+     * accepts proposals again once this server is elected anew.
      */
     private boolean isStillElected() {
         RaftStatus status = raft.status();
@@ -593,7 +594,7 @@ public final class LeaderAgent implements WakeableAgent {
         return leading && isStillElected();
     }
 
-    /** Requests posted by the drained ones wait for the next duty cycle. */
+    /** Handles queued requests. Requests that are posted meanwhile wait for the next duty cycle. */
     private int onRequests() {
         int waitingCount = requests.waitingCount();
         if (aheadCount == 0) {
@@ -649,7 +650,7 @@ public final class LeaderAgent implements WakeableAgent {
         }
     }
 
-    /** To this server while it leads, and to the leader that Raft names otherwise. */
+    /** Routes a request to this server while it leads, and otherwise to the leader that Raft names. */
     private final class MemberRoute implements LeaderRequests.Route {
         @Override
         public boolean handle(Ask request, Consumer<Answer> onResponse) {

@@ -23,7 +23,7 @@ public sealed interface LeaderMessage {
     /** Calls the method that handles this message. On the leader agent. */
     void deliver(LeaderAgent leader);
 
-    /** From an agent of the same server. */
+    /** A message from an agent of the same server. */
     sealed interface Internal extends LeaderMessage
             permits Lead,
                     Follow,
@@ -41,8 +41,8 @@ public sealed interface LeaderMessage {
                     FromServer {}
 
     /**
-     * From a client, the embedder, another region or the rollout watcher. These messages have a mailbox of their own,
-     * so that a flood of them cannot displace internal ones.
+     * A message from a client, the embedder, another region or the rollout watcher. These messages have a mailbox of
+     * their own, so that a flood of them cannot displace internal ones.
      */
     sealed interface External extends LeaderMessage
             permits Request, ToLeader, Validated, AwaitSettled, FromRegion, DirectoryTask, LinkUp, LinkDown, Intent {}
@@ -91,7 +91,7 @@ public sealed interface LeaderMessage {
 
     // From the planners.
 
-    /** The planner has finished its lease of {@code term}, and the committed plan says so. */
+    /** The planner has finished its lease of {@code term}, and the committed plan has concluded the evaluation. */
     record LeaseConcluded(PlannerAgent planner, Lease lease, long term) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
@@ -102,7 +102,7 @@ public sealed interface LeaderMessage {
     /**
      * The planner has finished its lease of {@code term}.
      *
-     * @param conclusion null if the log has not taken its plan
+     * @param conclusion null if the log has not accepted its plan
      * @param failedUnder the claims of its last attempt; null if it submitted placements
      */
     record LeaseFinished(
@@ -199,9 +199,9 @@ public sealed interface LeaderMessage {
      */
     final class Validated implements External {
         final Ask request;
-        /** Of a job, see {@code CommandCodec.bodyOf}; else empty. */
+        /** The encoded job, see {@code CommandCodec.bodyOf}; empty for a worker's call. */
         final byte[] body;
-        /** Of the whole command. */
+        /** The encoded length of the whole command. */
         final int lengthBytes;
         /** The level for which the command was encoded. */
         final int level;
@@ -236,7 +236,7 @@ public sealed interface LeaderMessage {
 
     // From the Raft group and other servers of the region.
 
-    /** A response that another thread has found; {@code onResponse} is called on the leader agent. */
+    /** A response that another thread has produced; {@code onResponse} is called on the leader agent. */
     record GroupResponse(Consumer<Answer> onResponse, Answer response) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
@@ -279,7 +279,7 @@ public sealed interface LeaderMessage {
         }
     }
 
-    /** That connection has ended. */
+    /** A connection with a server of another region has ended. */
     record LinkDown(Link link) implements External {
         @Override
         public void deliver(LeaderAgent leader) {

@@ -216,7 +216,9 @@ final class LeaderTasks {
         }
     }
 
-    /** Records heartbeats; returns within which time the next ones must follow, or 0 if nodes never time out. */
+    /**
+     * Records heartbeats; returns the time within which the next heartbeats must arrive, or 0 if nodes never time out.
+     */
     long onRenewal(List<String> nodeIds) {
         return heartbeats == null ? 0 : heartbeats.onRenewal(nodeIds, nowMs, proposer);
     }
@@ -241,8 +243,8 @@ final class LeaderTasks {
     }
 
     /**
-     * Nodes go down that were silent until {@code handledUntilMs}. All requests that were posted until then have been
-     * handled: a heartbeat that still waits is not missed.
+     * Marks the nodes as down that were silent until {@code handledUntilMs}. All requests that were posted until then
+     * have been handled, so a heartbeat that is still queued does not count as missed.
      */
     void expireNodes(long handledUntilMs) {
         if (heartbeats != null) {
@@ -251,8 +253,9 @@ final class LeaderTasks {
     }
 
     /**
-     * How long the leader may sleep after a duty cycle without work. The deadlines of jobs and nodes are on time, a
-     * pass of the collector goes on every millisecond, and no sleep counts as a pause, in which nodes do not time out.
+     * How long the leader may sleep after a duty cycle without work. The sleep is short enough to meet the deadlines of
+     * jobs and nodes, to continue a pass of the collector every millisecond, and not to count as a pause, during which
+     * nodes would not time out.
      */
     long sleepMaxMs() {
         long dueMs = Math.min(dispatcher.nextDeadlineMs(), garbageCollector.nextDeadlineMs());
@@ -268,7 +271,7 @@ final class LeaderTasks {
     int doWork(long newNowMs) {
         nowMs = newNowMs;
         proposals.repeat(nowMs);
-        if (heartbeats != null) { // Without them the clock may be a stepped one, and no client has to reconnect.
+        if (heartbeats != null) { // Without heartbeats the clock may be a stepped one, and no client has to reconnect.
             deployments.onCycle(nowMs);
         }
         if (nowMs >= deployments.nextDeadlineMs()) {
@@ -297,7 +300,10 @@ final class LeaderTasks {
                 : workCount + moves.doWork(view, nowMs, proposer) + pipelines.doWork(view, nowMs);
     }
 
-    /** The watcher reacts to a change of health only once. It repeats its verdicts itself, while they hold. */
+    /**
+     * Proposes a command of the deployment watcher. The watcher reacts to a change of health only once, so those
+     * commands are repeated here. It repeats its verdicts itself while they hold.
+     */
     private void proposeForDeployment(Command command) {
         if (command instanceof Command.CreateEvaluations || command instanceof Command.MarkAllocations) {
             proposals.proposeRepeatedly(command);

@@ -66,7 +66,10 @@ final class LeadershipCheck {
                 || request instanceof GatewayMessage.WatchServices;
     }
 
-    /** Holds back a refusal that comes at once: it has had no effect, and only the view has decided it. */
+    /**
+     * Holds back an immediate refusal until the leadership is confirmed. The request has had no effect, and only the
+     * view has decided it.
+     */
     private final class Unconfirmed implements Consumer<Answer> {
         private final LeaderMessage.Request request;
         private boolean isTaken;

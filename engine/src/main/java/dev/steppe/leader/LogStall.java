@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class LogStall {
     /** Time for a snapshot to free the log, or for another server to take over the leadership. */
     static final long DISK_FULL_MS = 3_000;
-    /** As long as a request waits for a leader. */
+    /** How long entries may stay uncommitted: as long as a request waits for a leader. */
     static final long UNCOMMITTED_MS = 10_000;
 
     private static final long PERIOD_MS = 100;
@@ -68,7 +68,7 @@ final class LogStall {
         return uncommittedMs >= UNCOMMITTED_MS && awaitsSameCommit(raft.status());
     }
 
-    /** Why the log takes no more commands; null if it does. */
+    /** Why the log accepts no more commands; null if it accepts them. */
     @Nullable
     Refusal reason() {
         if (isDiskFull()) {
@@ -85,12 +85,18 @@ final class LogStall {
         return reason == null ? "" : reason.message();
     }
 
-    /** An only server waits for its own election without a time-out, but cannot win it on a full disk. */
+    /**
+     * Whether this is the region's only server, and its disk is full. Requests would wait for its election without a
+     * timeout, and it cannot win on a full disk.
+     */
     boolean cannotBeElected() {
         return isDiskFull() && raft.status().group().membership().serverCount() == 1;
     }
 
-    /** A request that found no leader names this server's full disk, which may be why none is elected. */
+    /**
+     * Replaces the {@code Busy} of a request that found no leader with a refusal that names this server's full disk,
+     * which may be why no leader is elected.
+     */
     Answer explained(Ask request, Answer response) {
         if (!(response instanceof GatewayMessage.Busy) || !isDiskFull()) {
             return response;
@@ -103,7 +109,7 @@ final class LogStall {
 
     /**
      * The response to a request that needs an entry while the log is stalled; otherwise null. The client of a node is
-     * answered {@code Busy}: after a refusal it would drop its task states, or take the server for an older build.
+     * answered {@code Busy}: after a refusal it would drop its task states, or mistake the server for an older build.
      */
     @Nullable
     Answer decline(Ask request, Principal sender) {

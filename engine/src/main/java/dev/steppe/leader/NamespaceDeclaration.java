@@ -23,7 +23,11 @@ final class NamespaceDeclaration {
         doWork(view, level, nowMs);
     }
 
-    /** @param level at which a command that is proposed now will be applied */
+    /**
+     * Proposes the declaration if it is due.
+     *
+     * @param level at which a command that is proposed now will be applied
+     */
     int doWork(StateView view, int level, long nowMs) {
         if (nowMs < nextMs || !ApplyRule.JOBS_PASS_ADMISSION.holdsAt(level)) {
             return 0;

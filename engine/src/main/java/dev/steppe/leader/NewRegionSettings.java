@@ -26,14 +26,20 @@ final class NewRegionSettings {
     private @Nullable ReservationConfig presetReservation;
     private @Nullable QueuePolicy presetPolicy;
     private @Nullable TimeLimitPolicy presetTimeLimits;
-    /** Outlasts a term, and ends when a reservation is stored: a snapshot of an older region may be restored later. */
+    /**
+     * Whether the defaults of a new region are still to be stored. Outlasts a term, and is cleared once reservation
+     * settings are stored: a snapshot of an older region may be restored later.
+     */
     private boolean areDefaultsDue;
 
     private boolean isReservationSettled;
     private boolean isPolicySettled;
     private boolean areTimeLimitsSettled;
     private boolean hasTemplates;
-    /** Ends when the row is stored: a snapshot of an older region may be restored later. */
+    /**
+     * Whether the row for strict templates is still to be stored. Cleared once it is: a snapshot of an older region may
+     * be restored later.
+     */
     private boolean isStrictDue;
 
     private boolean isStrictProposed;
@@ -54,7 +60,7 @@ final class NewRegionSettings {
         presetTimeLimits = policy;
     }
 
-    /** The server reads variables for templates. */
+    /** Lets a new region begin with strict templates, since this server reads variables for templates. */
     void presetStrictTemplates() {
         hasTemplates = true;
     }
@@ -71,7 +77,11 @@ final class NewRegionSettings {
         doWork(view, level);
     }
 
-    /** @param level at which a command that is proposed now will be applied */
+    /**
+     * Proposes the settings that are due.
+     *
+     * @param level at which a command that is proposed now will be applied
+     */
     int doWork(StateView view, int level) {
         areDefaultsDue = areDefaultsDue && QueueSettings.OF_REGION.stored(view, "") == null;
         return proposeQueueSettings(level)
@@ -122,7 +132,7 @@ final class NewRegionSettings {
         return 1;
     }
 
-    /** Null if the region stays without the setting. */
+    /** The write that stores a setting unless it is set already; null if an older region has no preset for it. */
     private static <V> @Nullable Write unlessSet(
             KeyValueTable<String, V> table, @Nullable V preset, boolean isNew, V ofNewRegion) {
         return preset == null && !isNew ? null : table.put("", Objects.requireNonNullElse(preset, ofNewRegion), 0);

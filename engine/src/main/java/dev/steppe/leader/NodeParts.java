@@ -76,8 +76,8 @@ final class NodeParts implements Consumer<Answer> {
     }
 
     /**
-     * A receiver for the responses to so many parts. It passes on the last response, or the first failure. A refusal
-     * promises that nothing has changed, so it becomes unknown if another part may have been applied.
+     * A receiver for the responses to {@code partCount} parts. It passes on the last response, or the first failure. A
+     * refusal promises that nothing has changed, so it becomes unknown if another part may have been applied.
      */
     static Consumer<Answer> joining(int partCount, Consumer<Answer> onResponse) {
         return partCount == 1 ? onResponse : Responses.like(onResponse, new NodeParts(partCount, onResponse));

@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class NodeWatches {
     /** Longest wait. */
     static final long WAIT_MAX_MS = 30_000;
-    /** Changes of this time are answered together. */
+    /** Changes within this interval share one response. */
     private static final long TOGETHER_MS = 10;
-    /** A client with more changes than this is told everything again; it may have left for good. */
+    /** A client with more changes than this gets a full response again; it may have left for good. */
     private static final int CHANGES_MAX = 1_000;
 
     private final Map<String, NodeClient> clients = new HashMap<>(); // look-up only
@@ -50,7 +50,7 @@ final class NodeWatches {
     private final Map<AllocationId, Set<NodeClient>> awaiting = new HashMap<>();
 
     private final ArrayDeque<Waiting> byDeadline = new ArrayDeque<>();
-    /** Of the current view; null until it is needed. */
+    /** The work of the nodes in the current view; null until it is needed. */
     private @Nullable NodeWork work;
 
     private long nextMs;
@@ -62,14 +62,14 @@ final class NodeWatches {
 
     /** The client of a node. */
     private static final class NodeClient {
-        /** Index of its last response; 0 = it has to be told everything. */
+        /** The index of the client's last response; 0 if it needs a full response. */
         private long toldIndex;
         /** Allocations that have changed since that response. */
         private final TreeSet<AllocationId> changes = new TreeSet<>();
-        /** Allocations that it was not told of, because they may not start yet. */
+        /** Allocations that were withheld from the client, because they may not start yet. */
         private final TreeSet<AllocationId> delayed = new TreeSet<>();
 
-        /** Null until a specification was sent after the last full response. */
+        /** The jobs that the client has received; null until a specification was sent after the last full response. */
         private @Nullable SentJobs sentJobs;
 
         private @Nullable Waiting waiting;
@@ -93,7 +93,10 @@ final class NodeWatches {
         add(new Waiting(watch, false, onResponse, nowMs + WAIT_MAX_MS), view);
     }
 
-    /** The same; changes come with their specifications. A full response names mostly what the client runs already. */
+    /**
+     * Adds a watch whose changes come with their specifications. A full response has none, since it mostly names what
+     * the client runs already.
+     */
     void add(WatchWithSpecs request, Consumer<Answer> onResponse, StateView view, long nowMs) {
         add(new Waiting(request.watch(), true, onResponse, nowMs + WAIT_MAX_MS), view);
     }
@@ -111,7 +114,7 @@ final class NodeWatches {
         }
     }
 
-    /** Notes what should run in {@code view} and not in {@code before}, the view before it, or the other way round. */
+    /** Notes the allocations that should start or stop between the previous view, {@code before}, and {@code view}. */
     void onView(StateView before, StateView view) {
         work = null;
         if (clients.isEmpty()) {
@@ -185,7 +188,10 @@ final class NodeWatches {
         return node != null && (node.status() == NodeStatus.DOWN || node.status() == NodeStatus.DISCONNECTED);
     }
 
-    /** Most changes are what the client itself has reported: that an allocation runs, or is healthy. */
+    /**
+     * Whether the client must be sent this change. Most changes are its own reports that an allocation runs, or is
+     * healthy.
+     */
     private static boolean isNewToClient(@Nullable AllocationCursor before, AllocationCursor row) {
         return (before == null || before.isTerminal())
                 ? !row.isTerminal() || (before == null && !row.status().client().isTerminal())
@@ -206,7 +212,7 @@ final class NodeWatches {
     }
 
     /**
-     * Tells all clients everything again once a forced garbage collection has ended at {@code index}: they then ask
+     * Sends all clients a full response once a forced garbage collection has ended at {@code index}: they then query
      * which of their ended allocations are gone.
      */
     void onForcedCollection(long index) {
@@ -216,7 +222,9 @@ final class NodeWatches {
         }
     }
 
-    /** Sends all clients a full response when ACLs begin or end: their agents then request whether there are any. */
+    /**
+     * Sends all clients a full response when ACLs begin or end: their agents then query whether the region has ACLs.
+     */
     void onAcls(boolean regionHasAcls) {
         if (hasAcls != regionHasAcls) {
             hasAcls = regionHasAcls;
@@ -268,7 +276,7 @@ final class NodeWatches {
         return waiter.deadlineMs() <= nowMs || client == null || !waiter.equals(client.waiting);
     }
 
-    /** This server no longer leads: returns the waiting requests, and forgets everything. */
+    /** Passes the waiting requests to {@code again} and forgets everything, since this server no longer leads. */
     void end(Consumer<LeaderMessage.Request> again) {
         List<Waiting> all = new ArrayList<>(byDeadline);
         all.removeIf(waiter -> {
@@ -284,7 +292,10 @@ final class NodeWatches {
         all.forEach(waiter -> again.accept(new LeaderMessage.Request(waiter.watch(), true, waiter.onResponse())));
     }
 
-    /** Whether it was answered: always if {@code isDue}, else only if the client does not know what should run. */
+    /**
+     * Responds to a watch if {@code isDue}, or if the client does not know what should run; returns whether it has
+     * responded.
+     */
     private boolean response(NodeClient client, Waiting waiter, StateView view, boolean isDue) {
         Watch watch = waiter.watch();
         if (watch.sinceIndex() == 0 || watch.sinceIndex() != client.toldIndex) {
@@ -326,7 +337,10 @@ final class NodeWatches {
         return true;
     }
 
-    /** If not, the client is examined again when the first allocation in the way has ended, or the node is ready. */
+    /**
+     * Whether the allocation may start. If not, the client is examined again when the first allocation in the way has
+     * ended, or the node is ready.
+     */
     private boolean mayStart(Allocation row, NodeClient client, StateView view) {
         if (work == null) {
             work = new NodeWork(view);

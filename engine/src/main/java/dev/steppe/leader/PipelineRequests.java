@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * the leader agent.
  */
 final class PipelineRequests {
-    /** The stop is committed by then, so its response need not wait for a cascade that takes even longer. */
+    /** How long the response to a stop waits for its cascade. The stop itself is committed by then. */
     private static final long STOP_WAIT_MAX_MS = 10_000;
 
     private static final int RESUMPTIONS_MAX = 256;
@@ -93,7 +93,7 @@ final class PipelineRequests {
         giveUp("the leader changed while the pipeline was being resumed; resume it again");
     }
 
-    /** Ends every request; a resumption that has begun is unknown for this reason. */
+    /** Ends every request. A resumption that has begun ends as unknown, with this {@code reason}. */
     void giveUp(String reason) {
         stops.forEach(stop -> stop.respond.run());
         stops.clear();

@@ -67,13 +67,13 @@ final class PlannerAgent implements WakeableAgent {
     /** The timers of ended leases, so that a new lease allocates none. */
     private final ArrayDeque<StageTimer> spareTimers = new ArrayDeque<>();
 
-    /** Written by the leader agent; empty while no job waits. */
+    /** The queue's view and claims; empty while no job waits. Written by the leader agent. */
     private final Published<Optional<ClaimedView>> queueView = new Published<>(Optional.empty());
 
-    /** Written by the leader agent. */
+    /** The shard that the planner searches first. Written by the leader agent. */
     private final Published<Shard> shard;
 
-    /** Opaque: the leader agent only samples it. */
+    /** See {@link #isHeldUp()}. Accesses are opaque, since the leader agent only samples the flag. */
     private final AtomicBoolean isHeldUp = new AtomicBoolean();
 
     private final PlannerTurnover turnover = new PlannerTurnover();
@@ -82,7 +82,7 @@ final class PlannerAgent implements WakeableAgent {
     private Planner planner;
     /** The newest view that the planner has planned on. */
     private long plannedIndex;
-    /** Of the views that the planner has seen. */
+    /** The lineage of the views that the planner has seen. */
     private AppendedView.Lineage lineage;
 
     private long term;
@@ -153,7 +153,7 @@ final class PlannerAgent implements WakeableAgent {
         return "planner-" + number;
     }
 
-    /** Before the agent runs, or on its thread. */
+    /** The current planner. Call it before the agent runs, or on its thread. */
     Planner planner() {
         return planner;
     }
@@ -173,12 +173,18 @@ final class PlannerAgent implements WakeableAgent {
         shard.publish(newShard);
     }
 
-    /** Whether it has planned all that it can, and waits for the log. A further planner would wait too. Any thread. */
+    /**
+     * Whether the planner has planned all that it can, and waits for the log. A further planner would wait too. Any
+     * thread.
+     */
     boolean isHeldUp() {
         return isHeldUp.getOpaque();
     }
 
-    /** The progress of its leases, which the leader agent drains. No other planner writes there. */
+    /**
+     * The mailbox for the progress of this planner's leases, which the leader agent drains. No other planner writes to
+     * it.
+     */
     Mailbox<LeaderMessage.Internal> toLeader() {
         return toLeader;
     }
@@ -198,7 +204,10 @@ final class PlannerAgent implements WakeableAgent {
         order.add(new Work(granted.leaseClaim(), planner, timer));
     }
 
-    /** The caches of a planner compare indexes of rows, which mean something else after a restore or a rollback. */
+    /**
+     * Replaces the planner if the view has another lineage, and returns whether it did. The caches of a planner compare
+     * indexes of rows, which mean something else after a restore or a rollback.
+     */
     private boolean renewFor(AppendedView view) {
         if (view.lineage().equals(lineage)) {
             return false;
@@ -261,7 +270,7 @@ final class PlannerAgent implements WakeableAgent {
         slice = request.slice();
     }
 
-    /** A planner with other work returns the slice unexamined. */
+    /** Examines a slice of the sweep. A planner with other work returns the slice unexamined. */
     private int sweep(JobExaminer.Slice requested, boolean isIdle) {
         JobExaminer.Report report = examiner.examine(requested, planner, () -> isIdle && inbox.waitingCount() == 0);
         if (!toLeader.offer(new LeaderMessage.SweepReported(report))) {
@@ -320,7 +329,7 @@ final class PlannerAgent implements WakeableAgent {
         return sentCount + order.asideCount();
     }
 
-    /** Returns false if another planner has claimed the lease. */
+    /** Claims the lease and starts its timer. Returns false if the lease was reclaimed for another planner. */
     private boolean start(Work work) {
         if (!work.leaseClaim.claim()) {
             spareTimers.push(work.timer);

@@ -55,7 +55,7 @@ final class PlannerLeases {
         activeCount = count;
     }
 
-    /** Whether a planner has not started a lease. */
+    /** Whether any planner has a lease that it has not started. */
     boolean hasUnstarted() {
         for (int i = 0; i < entries.size(); i++) {
             if (entries.get(i).newestUnstarted() >= 0) {
@@ -118,7 +118,7 @@ final class PlannerLeases {
      */
     @Nullable
     Lease reclaimFor(PlannerAgent taker) {
-        // A difference of one stays: otherwise two planners might exchange a lease forever.
+        // A difference of one lease is tolerated: otherwise two planners might exchange a lease forever.
         int leftCount = entryOf(taker).claims.size() + 1;
         PlannerEntry most = null;
         for (int i = 0; i < entries.size(); i++) {

@@ -5,7 +5,7 @@ package dev.steppe.leader;
  * so as few as possible work.
  *
  * <p>A backlog is a queue of evaluations that does not become empty: a burst that the active planners clear in time is
- * none, however long it is. The number doubles for each backlog, and is halved after each second without one.
+ * no backlog, however long it is. The number doubles for each backlog, and is halved after each second without one.
  *
  * <p>Evaluations also queue up when the log or apply is the limit, and further planners would only cost packing. So the
  * number stays if the active planners have waited for the log for half of the time, and a backlog counts as none if
@@ -23,7 +23,7 @@ final class PlannerScaling {
     private long waitingSinceMs;
     private long calmSinceMs;
     private long updatedMs;
-    /** Summed over the active planners, since {@link #waitingSinceMs}. */
+    /** The time spent waiting for the log since {@link #waitingSinceMs}, summed over the active planners. */
     private long heldUpMs;
 
     /** With a {@code backlogMs} of 0, all planners are always active. */

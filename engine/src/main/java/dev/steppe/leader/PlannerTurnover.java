@@ -18,7 +18,11 @@ final class PlannerTurnover {
         sizeBytes = newSizeBytes;
     }
 
-    /** @param idleEntryCount the entries since the view of the last plan */
+    /**
+     * Whether the planner should hand over now.
+     *
+     * @param idleEntryCount the entries since the view of the last plan
+     */
     boolean isRenewalDue(long idleEntryCount) {
         return removedBytes > Math.max(REMOVED_MIN_BYTES, sizeBytes / 4) || idleEntryCount > IDLE_ENTRIES_MAX;
     }

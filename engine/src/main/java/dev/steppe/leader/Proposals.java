@@ -48,7 +48,7 @@ final class Proposals {
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
     private final ArrayDeque<Repetition> declined = new ArrayDeque<>();
-    /** The awaited commands that the log has taken, from the oldest without an outcome on. */
+    /** The awaited commands that the log has accepted, beginning with the oldest that has no outcome. */
     private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
 
     private final WorkInFlight work = new WorkInFlight();
@@ -111,17 +111,17 @@ final class Proposals {
         return codec;
     }
 
-    /** Whether a command waits for the log to take it. */
+    /** Whether a command waits for the log to accept it. */
     boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
-    /** The commands that the log has taken, as far as they may give jobs something to place. */
+    /** The commands that the log has accepted, as far as they may give jobs something to place. */
     WorkInFlight workInFlight() {
         return work;
     }
 
-    /** How many commands the log has taken. */
+    /** How many commands the log has accepted. */
     long acceptedCount() {
         return acceptedCount;
     }
@@ -140,14 +140,14 @@ final class Proposals {
         propose(command, new Followed(onEnd));
     }
 
-    /** Whether the command is of the owner's tasks, so that no request waits for its outcome. */
+    /** Whether the command comes from the owner's tasks, so that no request waits for its outcome. */
     private static boolean isOwn(OutcomeHandler handler) {
         return handler == UNANSWERED || handler instanceof Repetition || handler instanceof Followed;
     }
 
     /**
-     * Gives the awaited commands back that the log has not taken, as {@link Loss#NOT_LED}. The commands of the owner's
-     * tasks stay, so that these go on when the log does.
+     * Ends the awaited commands that the log has not accepted as {@link Loss#NOT_LED}. The commands of the owner's
+     * tasks stay queued, so that the tasks continue when the log does.
      */
     void returnWaiting(String reason) {
         List<Waiting> returned =
@@ -157,20 +157,26 @@ final class Proposals {
         returned.forEach(waiter -> waiter.handler().lost(Loss.NOT_LED, reason));
     }
 
-    /** Ends the awaited commands that the log has taken as {@link Loss#UNKNOWN}, and ignores their later outcomes. */
+    /**
+     * Ends the awaited commands that the log has accepted as {@link Loss#UNKNOWN}, and ignores their later outcomes.
+     */
     void abandonOpen(String reason) {
         List.copyOf(awaited).forEach(open -> open.lost(Loss.UNKNOWN, reason));
     }
 
     /**
-     * Proposes a command that stays valid, and again for half a minute while the log declines it. A leader declines
-     * proposals while its disk is full or it offers its leadership to another server, and may lead on afterwards.
+     * Proposes a command that stays valid, and retries for half a minute while the log declines it. A leader declines
+     * proposals while its disk is full or it offers its leadership to another server, and may remain the leader
+     * afterwards.
      */
     void proposeRepeatedly(Command command) {
         proposeRepeatedly(command, outcome -> {});
     }
 
-    /** The same; {@code onEnd} gets the outcome, or null if there is none, unless the leadership ends first. */
+    /**
+     * Proposes a command {@linkplain #proposeRepeatedly(Command) repeatedly}. {@code onEnd} gets the outcome, or null
+     * if there is none, unless the leadership ends first.
+     */
     void proposeRepeatedly(Command command, Consumer<@Nullable CommandOutcome> onEnd) {
         repetitionCount++;
         propose(command, new Repetition(command, onEnd, List::of));
@@ -219,7 +225,8 @@ final class Proposals {
     }
 
     /**
-     * Drops what the owner's tasks wanted while this server led: should it lead again at once, that may no longer hold.
+     * Drops the waiting commands of the owner's tasks when the leadership ends. They may be obsolete even if this
+     * server leads again at once.
      */
     void dropOwn() {
         waiting.removeIf(waiter -> isOwn(waiter.handler()));
@@ -241,7 +248,7 @@ final class Proposals {
         return (admission != null && admission.beginCycle() ? 1 : 0) + offerAll();
     }
 
-    /** Returns how many commands need no further attempt. */
+    /** Offers the waiting commands to the log, and returns how many need no further attempt. */
     private int offerAll() {
         int takenCount = 0;
         while (openCount < openMax && !waiting.isEmpty() && offerFirst()) {
@@ -308,7 +315,7 @@ final class Proposals {
             openCount--;
             return true;
         }
-        // By mailbox like every outcome: the owner may be in the middle of another action.
+        // The outcome goes by mailbox like all others: the owner may be in the middle of another action.
         if (verdict == ProposeVerdict.TOO_LARGE) {
             listener.lost(
                     Loss.REFUSED,
@@ -329,7 +336,7 @@ final class Proposals {
         lost.handler().lost(lost.loss(), lost.reason());
     }
 
-    /** Passes on only the first end of a command that somebody waits for. */
+    /** Passes on only the first outcome of a command that a request waits for. */
     private final class Awaited implements OutcomeHandler {
         private final OutcomeHandler handler;
         private boolean hasEnded;
@@ -352,7 +359,7 @@ final class Proposals {
             }
         }
 
-        /** False if it has ended before. */
+        /** Marks the command as ended; returns false if it had ended before. */
         private boolean end() {
             boolean isFirst = !hasEnded;
             hasEnded = true;
@@ -389,7 +396,7 @@ final class Proposals {
         }
     }
 
-    /** Notes a command for {@link #repeat} if the log has certainly not taken it. */
+    /** Notes a command for {@link #repeat} if the log has certainly not accepted it. */
     private final class Repetition implements OutcomeHandler {
         private final Command command;
         private final Consumer<@Nullable CommandOutcome> onEnd;
@@ -409,7 +416,7 @@ final class Proposals {
             return command instanceof Command.RaiseLevel;
         }
 
-        /** Puts its halves ahead of all that waits; false if it has none. */
+        /** Queues the halves of the command ahead of all waiting commands; returns false if it cannot be divided. */
         private boolean halve() {
             List<Repetition> parts = halves.get();
             if (parts.isEmpty()) {

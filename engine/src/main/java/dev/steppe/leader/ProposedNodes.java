@@ -15,14 +15,14 @@ final class ProposedNodes {
                 node -> byId.computeIfAbsent(node.id(), _ -> new ArrayList<>(1)).add(node));
     }
 
-    /** Call it once a view shows the registration, or it is lost. */
+    /** Forgets a registration. Call it once a view shows the registration, or the proposal is lost. */
     void end(List<Node> nodes) {
         for (Node node : nodes) {
             byId.computeIfPresent(node.id(), (_, open) -> open.remove(node) && open.isEmpty() ? null : open);
         }
     }
 
-    /** Oldest first; read-only. */
+    /** The proposed registrations of the node, oldest first; read-only. */
     List<Node> of(String nodeId) {
         return byId.getOrDefault(nodeId, List.of());
     }

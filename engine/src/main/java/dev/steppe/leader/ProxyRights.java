@@ -12,7 +12,10 @@ import java.util.function.Consumer;
  * once since the start: an old snapshot would bring back deleted tokens, or have no ACLs. Owned by the leader agent.
  */
 final class ProxyRights {
-    /** A link that drops packets looks open for a while. Below the time for which a client's agent waits. */
+    /**
+     * How long a request waits for the leader, since a link that drops packets looks open for a while. Shorter than the
+     * timeout of a client's agent.
+     */
     private static final long LEADER_WAIT_MS = 2_000;
 
     private static final long READ_RETRY_MS = 250;

@@ -30,11 +30,11 @@ final class ReplicationTasks {
     private final Mailbox<LeaderMessage.Internal> inbox;
     private @Nullable Wiring wiring;
     private @Nullable Replicator replicator;
-    /** 0 while this server follows. */
+    /** The term that this server leads; 0 while it follows. */
     private long term;
 
     private int leaderId = -1;
-    /** Of the state that the replicator has compared with; a restore changes it. */
+    /** The index shift of the state that the replicator has compared with; a restore changes it. */
     private long shiftIndex;
 
     /** What a server with links to other regions knows of them. */
@@ -46,7 +46,7 @@ final class ReplicationTasks {
         this.inbox = inbox;
     }
 
-    /** Call it before the first duty cycle. */
+    /** Sets the links to other regions. Call it before the first duty cycle. */
     void connect(Wiring newWiring) {
         wiring = newWiring;
     }

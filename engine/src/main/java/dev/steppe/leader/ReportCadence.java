@@ -25,12 +25,14 @@ import org.jspecify.annotations.Nullable;
  * they fill a batch, or if half of the interval is over and they can share the force of another entry. Sharing every
  * force would double the entries of a busy leader.
  *
- * <p>Nothing is held back that somebody waits for: any report of an embedder or worker, whose call blocks; a failure,
- * which needs a replacement; and an end while a job is in the queue, or if a dependent or successor awaits it. One such
- * report takes all others along, so their order is kept.
+ * <p>A report that somebody waits for is never held back: any report of an embedder or worker, whose call blocks; a
+ * failure, which needs a replacement; and an end while a job is in the queue, or if a dependent or successor awaits it.
+ * One such report takes all others along, so their order is kept.
  */
 final class ReportCadence {
-    /** As long as a client pauses between two reports, so that the wait here does not delay its next one. */
+    /**
+     * The interval equals a client's pause between two reports, so that the wait here does not delay its next report.
+     */
     static final long INTERVAL_MS = 50;
 
     /** Entries that may follow each other at once after a pause. */
@@ -45,7 +47,7 @@ final class ReportCadence {
     /** The allocations that the waiting reports may end. */
     private final List<AllocationId> ends = new ArrayList<>();
 
-    /** Nobody awaited so many of the first {@link #ends}, when the two numbers below were read. */
+    /** How many of the first {@link #ends} were found not to be awaited when the two fields below were read. */
     private int checkedCount;
 
     private long withheldCount;
@@ -60,7 +62,7 @@ final class ReportCadence {
         this.watches = watches;
     }
 
-    /** A leadership begins, whose log time may be below that of the last one. */
+    /** Resets the interval for a new leadership, whose log time may be below that of the previous leadership. */
     void restart() {
         nextMs = Long.MIN_VALUE;
     }

@@ -48,7 +48,7 @@ final class ReportPolicy {
         return new Command.Report(command.nodes(), command.isBatch(), policy.addedTo(command.fields(), viewIndex));
     }
 
-    /** The same for the call of a worker, whose claims count as reports of a start. */
+    /** The call of a worker with the decision on {@code view}. Its claims count as reports of a start. */
     static Command.SyncSession decided(Command.SyncSession command, StateReads view, long viewIndex) {
         ReportPolicy policy = new ReportPolicy(view);
         NodeReport report = command.reported();
@@ -82,7 +82,7 @@ final class ReportPolicy {
         }
     }
 
-    /** {@code row} is the allocation before the report. */
+    /** The trigger of the evaluation that the item causes, or null. {@code row} is the allocation before the report. */
     private @Nullable Trigger triggerOf(AllocationCursor row, ReportItem item, NodeRow node) {
         boolean isEnd = !row.isTerminal() && item.client().isTerminal();
         if (isEnd && item.ending() == Outcome.LOST) {
@@ -118,8 +118,9 @@ final class ReportPolicy {
     }
 
     /**
-     * Whether a planner has to learn of the first report: of a stopped allocation on a node that is down, of a live one
-     * on a disconnected node, or of one whose start ends its turn in a system job's update without a deployment.
+     * Whether a planner has to learn of an allocation's first report. It has to if the allocation is stopped and its
+     * node is down, if it is live and its node is disconnected, or if its start ends its turn in a system job's update
+     * without a deployment.
      */
     private boolean isStartAwaited(AllocationCursor row, ReportItem item, NodeRow node) {
         if (row.status().client() != ClientStatus.PENDING || item.client() == ClientStatus.PENDING) {
@@ -138,8 +139,9 @@ final class ReportPolicy {
     }
 
     /**
-     * An update counts the health of all replicas, and the deployment watcher follows only the verdicts on its own. A
-     * deployment that has failed may have left stops that wait for the budget.
+     * Whether a change of health changes the budget of an update unnoticed. An update counts the health of all
+     * replicas, but the deployment watcher follows only the deployment's own allocations. A deployment that has failed
+     * may have left stops that wait for the budget.
      */
     private boolean changesBudget(AllocationCursor row, ReportItem item) {
         Health health = item.health() == Health.UNKNOWN ? row.status().health() : item.health();
@@ -158,7 +160,10 @@ final class ReportPolicy {
                         : wasFailing || active.id() != row.origin().deploymentId());
     }
 
-    /** The deployment of a system job awaits no allocation on a closed node, where this one ends. */
+    /**
+     * Whether the end lowers the goal of a system job's deployment, which awaits no allocation on a node that is not
+     * ready.
+     */
     private boolean lowersSystemGoal(AllocationCursor row, JobVersion job, NodeRow node) {
         return job.spec().type() == JobType.SYSTEM
                 && row.origin().deploymentId() != 0
@@ -167,8 +172,8 @@ final class ReportPolicy {
     }
 
     /**
-     * A system job replaces what an operator has stopped only after an event that is newer than the row. A drain marks
-     * allocations as an operator does, but its node is not ready.
+     * Whether an operator has stopped this allocation of a system job, which is replaced only after an event that is
+     * newer than its row. A drain marks allocations as an operator does, but its node is not ready.
      */
     private boolean followsSystemStop(AllocationCursor row, NodeRow node) {
         return row.isServerTerminal() && row.transition().migrate() && node.isReady() && systemJobOf(row) != null;

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * is answered when it was applied. From level 4 on they carry the task states too. Owned by the leader agent.
  */
 final class ReportQueue {
-    /** Reports that may wait. */
+    /** The most reports that may wait. */
     private static final int WAITING_MAX = 16_384;
 
     private static final int WAITING_MAX_BYTES = 32 << 20;
@@ -33,8 +33,8 @@ final class ReportQueue {
     private static final int ROW_BYTES = 64;
 
     /**
-     * Only an array of this size inherits the room of a client. A client's start takes far longer than a plan, so a
-     * hand-over pays only where a planner would read many allocations.
+     * Only an array of at least this size inherits room on a client's node. A client's start takes far longer than a
+     * plan, so a hand-over pays only where a planner would read many allocations.
      */
     private static final int HEIR_COUNT_MIN = 256;
 
@@ -92,9 +92,9 @@ final class ReportQueue {
     }
 
     /**
-     * Proposes what waits, unless earlier reports are on their way; returns the number of reports.
+     * Proposes the waiting reports, unless earlier reports are in flight; returns the number of reports.
      *
-     * @param view the newest, on which the evaluations of the reports are decided
+     * @param view the newest view, on which the evaluations of the reports are decided
      * @param level at which a command that is proposed now will be applied
      */
     int doWork(StateView view, int level) {
@@ -149,7 +149,10 @@ final class ReportQueue {
         }
     }
 
-    /** The queue keeps no account of an array's hand-overs, so it needs no outcome. */
+    /**
+     * Adds the heirs of the freed room to the command. The queue does not track an array's hand-overs, so it needs no
+     * outcome.
+     */
     private Command.Report withHeirs(Command.Report command) {
         List<Heir> heirs = new ArrayList<>(0);
         for (NodeReport report : command.nodes()) {

@@ -54,9 +54,12 @@ import org.jspecify.annotations.Nullable;
  * by the leader agent; only called while this server leads.
  */
 final class RequestHandler {
-    /** The copy of a job for a region also has what restores the submission. */
+    /**
+     * A job's copy for a region may be this many times as large as the job, since it also holds what restores the
+     * submission.
+     */
     private static final int STAGED_JOB_COPIES = 3;
-    /** For the fields of a command besides its job and source. */
+    /** The room in an entry for the fields of a command besides its job and source. */
     private static final int ENTRY_SPARE_BYTES = 1_024;
 
     private final String region;
@@ -152,7 +155,11 @@ final class RequestHandler {
         }
     }
 
-    /** @param tokenHash what other regions get of the sender's global token; empty if there is none */
+    /**
+     * Handles a submission, a command to a rollout, or a stop in all regions.
+     *
+     * @param tokenHash the hash of the sender's global token, which other regions receive; empty if there is none
+     */
     private void handle(
             GatewayMessage.Federated request,
             String tokenHash,
@@ -202,7 +209,7 @@ final class RequestHandler {
         return submissions.doWork() + taskStates.doWork() + reports.doWork(view, level);
     }
 
-    /** The same for the jobs alone. */
+    /** Proposes only the waiting jobs; returns their number. */
     int proposeJobs() {
         return submissions.doWork();
     }
@@ -343,7 +350,7 @@ final class RequestHandler {
                 : propose.command() instanceof Command.Report report ? report.readableAt(level) : propose.command();
         Refusal refusal = CommandRules.levelOf(command, view, level);
         if (refusal == null) {
-            // A report that came over a link has been decoded, and can be again.
+            // A report that came over a link has been decoded once, so it can be decoded again.
             boolean isSmallReport = command instanceof Command.Report report
                     && !report.isBatch()
                     && reports.fits(report.nodes().get(0));
@@ -383,13 +390,19 @@ final class RequestHandler {
         }
     }
 
-    /** The stop of another job may cancel a job with dependencies, but only after the command of its entry. */
+    /**
+     * Whether the stop may share an entry with other stops. A job with dependencies is excluded: the stop of another
+     * job may cancel it, but only after the command of its entry.
+     */
     private static boolean mayShareEntry(Command.StopJob stop, StateView view, int level) {
         JobVersion job = ApplyRule.STOPS_SHARE_ENTRIES.holdsAt(level) ? view.job(stop.job()) : null;
         return job != null && Dependency.allOf(job.spec()).isEmpty();
     }
 
-    /** Task states that a client has written as JSON become a report with compact states; other commands stay. */
+    /**
+     * Converts task states that a client has written as JSON into a report with compact states. Returns other commands
+     * unchanged.
+     */
     private Command translated(Command command, StateView view, int level) {
         Command.Report report = ApplyRule.TASK_STATES_ARE_A_COLUMN.holdsAt(level)
                         && command instanceof Command.WriteKeyValues write
@@ -431,7 +444,8 @@ final class RequestHandler {
         Command.SyncSession decided = decides ? ReportPolicy.decided(sync, view, view.index()) : sync;
         EvaluationDispatcher dispatcher = tasks.dispatcher();
         String nodeId = sync.reported().nodeId();
-        // An open entry of the node may have the same ends, whose room the view still shows as theirs.
+        // An entry of the node that is in flight may report the same ends, which the view still shows as holding their
+        // room.
         boolean isOnlyCall = openCallCounts.merge(nodeId, 1, Integer::sum) == 1;
         int startsMax = isOnlyCall ? sync.fields().get(DecisionFields.SPARE_STARTS) : 0;
         submissions.flush(); // A submission precedes the call in the log, and may outrank an heir.

@@ -30,7 +30,7 @@ final class RequestValidator {
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(4_096);
     private final ValidJobs valid = new ValidJobs();
 
-    /** The templates of which a job was decoded; a valid job has a group. */
+    /** The templates for which a job has been decoded, keyed by the job's first group, which every valid job has. */
     private final JobTemplateCache<Decoded> decoded = new JobTemplateCache<>();
 
     private final WireWriter names = new WireWriter(scratch);
@@ -45,7 +45,9 @@ final class RequestValidator {
     private byte[] checkedBody = {};
 
     /**
-     * @param codec that of the {@link Proposals}, which then keeps the bytes of a job for its entry
+     * Creates a validator.
+     *
+     * @param codec the codec of the {@link Proposals}, which then keeps the bytes of a job for its entry
      * @param maxEntryBytes longest command that the log accepts
      */
     RequestValidator(CommandCodec codec, int maxEntryBytes) {
@@ -97,7 +99,10 @@ final class RequestValidator {
         }
     }
 
-    /** The same for the {@code command} of {@code request}, which may have been validated already. */
+    /**
+     * Why the {@code command} of {@code request} is not proposed; null if it is. Skips the checks that another thread
+     * has made already.
+     */
     @Nullable
     Refusal refusal(GatewayMessage.Ask request, Command command, StateView view, PendingRegistrations registrations) {
         LeaderMessage.Validated known = validated.isEmpty() ? null : validated.remove(request);
@@ -111,7 +116,7 @@ final class RequestValidator {
                 : refusal(command, view, registrations, /* isDecodable= */ true);
     }
 
-    /** That very submission needs no validation until {@link #forgetValidated}. */
+    /** Notes that this very submission needs no validation, until {@link #forgetValidated}. */
     void remember(LeaderMessage.Validated submission) {
         validated.put(submission.request, submission);
     }
@@ -147,7 +152,10 @@ final class RequestValidator {
         }
     }
 
-    /** Like {@link #refusal} without encoding the command: enough for one that has been decoded, and is small. */
+    /**
+     * Validates like {@link #refusal}, but without encoding. That is enough for a small command that has been decoded
+     * before.
+     */
     @Nullable
     Refusal violation(Command command, StateView view, PendingRegistrations registrations) {
         return CommandTable.of(command).validate(command, new LeaderContext(view, registrations, valid));

@@ -91,7 +91,9 @@ final class SearchAgent implements WakeableAgent, BlockingAgent, DrainSearch.Run
         return isReported ? 1 : 0;
     }
 
-    /** Nobody has asked for the search, so it must not put the leader at risk. */
+    /**
+     * Whether the heap has room for the search. Nobody has requested the search, so it must not put the leader at risk.
+     */
     private boolean fitsHeap(StateView view) {
         int liveCount =
                 IntStream.range(0, view.nodeCount()).map(view::liveCountOn).sum();

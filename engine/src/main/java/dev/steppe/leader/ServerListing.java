@@ -8,7 +8,10 @@ import java.util.List;
 
 /** The servers that server {@code ownId} names to clients. Owned by the leader agent. */
 record ServerListing(MemberLinks members, int ownId, boolean isProxy) {
-    /** Clients use a non-voting server only if their configuration names it: it may be far from them. */
+    /**
+     * Lists the servers for a client. Clients use a non-voting server only if their configuration names it: it may be
+     * far from them.
+     */
     Answer servers(long requestId, StateView view, int leaderId, ClientRelay relay) {
         List<GatewayMessage.ServerPlace> voters = members.places().stream()
                 .filter(place -> Tables.NON_VOTERS.stored(view, place.memberId()) == null)
@@ -19,7 +22,10 @@ record ServerListing(MemberLinks members, int ownId, boolean isProxy) {
                 : new GatewayMessage.Servers(requestId, leaderId, voters);
     }
 
-    /** The agents of a proxy's clients forward to the proxy, and all others to the remaining servers. */
+    /**
+     * Lists the API addresses to which a client's agent forwards: a proxy names itself, and other servers name all but
+     * the non-voting servers.
+     */
     Answer apiAddresses(long requestId, StateView view) {
         List<String> addresses = Tables.SERVER_ADDRESSES.keys(view).stream()
                 .filter(id -> isProxy ? id == ownId : Tables.NON_VOTERS.stored(view, id) == null)

@@ -37,7 +37,7 @@ final class ServiceRequests {
     /** No listing of the catalog has this mark. */
     private static final long REFUSED_MARK = 1;
 
-    /** A JSON string in place of a list says why there is none. */
+    /** A refused listing has this JSON string, which gives the reason, in place of its list. */
     private static final Opaque REFUSAL = Opaque.of(
             "\"permission denied: a policy that is attached to the task denies" + " its namespace; remove that deny\"");
 
@@ -82,7 +82,7 @@ final class ServiceRequests {
         this.views = views;
     }
 
-    /** Any thread. */
+    /** Sets the catalog. Any thread. */
     void connect(CatalogReader reader) {
         catalog = reader;
     }
@@ -96,7 +96,7 @@ final class ServiceRequests {
         }
     }
 
-    /** Lets all clients repeat their requests. */
+    /** Ends all waiting requests with an empty response, so that the clients repeat them. */
     void end() {
         List.copyOf(byNode.values()).forEach(waiting -> waiting.accept(waiting.unchanged()));
     }
@@ -132,7 +132,10 @@ final class ServiceRequests {
         });
     }
 
-    /** A region that is not strict still lists namespaces of which the node has no task. */
+    /**
+     * Which listings the node may read. A region that is not strict also allows namespaces of which the node has no
+     * task.
+     */
     private static Predicate<ServiceListing> readableOn(
             WatchServices watch, NodeRow node, TemplateRights current, StateView view) {
         Map<String, Boolean> byNamespace = new HashMap<>(); // look-up only
@@ -154,7 +157,10 @@ final class ServiceRequests {
                 && !refusedReaders.contains(known.name());
     }
 
-    /** The live ones, and the stopped ones that the request names: their last tasks may still render templates. */
+    /**
+     * The node's live allocations, and its stopped allocations that the request names: their last tasks may still
+     * render templates.
+     */
     private static Collection<Allocation> allocationsOn(WatchServices watch, NodeRow node, StateView view) {
         Map<AllocationId, Allocation> rows = new TreeMap<>();
         view.liveAllocationsOn(node.ordinal()).forEach(row -> rows.put(row.id(), row));

@@ -43,7 +43,9 @@ final class SettledJobs {
         }
     }
 
-    /** Calls those whose evaluations are finished in {@code view}. Reads only the jobs that its journal names. */
+    /**
+     * Runs the callbacks whose evaluations are finished in {@code view}. Reads only the jobs that its journal names.
+     */
     void onView(StateView view) {
         StateView before = seen;
         seen = view;

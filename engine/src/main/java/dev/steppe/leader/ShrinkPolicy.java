@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides what a node whose size a client detects has certainly lost, from level 5 on
  * ({@code engine/docs/operate/nodes.md#a-node-that-shrinks}). The entry carries the decision, so a change here needs no
- * apply level. Apply finds the allocations that no longer fit, since plans race with the registration. Holds nothing.
+ * apply level. Apply finds the allocations that no longer fit, since plans race with the registration. Has no state.
  */
 final class ShrinkPolicy {
     private ShrinkPolicy() {}
@@ -64,7 +64,10 @@ final class ShrinkPolicy {
         return Stream.concat(left.stream(), right.stream()).distinct().sorted().toList();
     }
 
-    /** A part is lost once the client neither offers nor misses it, which takes a setting or a confirmation. */
+    /**
+     * The parts that the node has lost; null if none. A part is lost once the client neither offers it nor lists it as
+     * missing, which requires a setting or a confirmation.
+     */
     private static @Nullable LostParts lostParts(Node before, Node now) {
         if (MissingParts.hasLostRecord(now, before)) {
             return null;
@@ -82,13 +85,18 @@ final class ShrinkPolicy {
         return isWhole ? null : new LostParts(now.id(), limits, List.copyOf(lostCores), List.copyOf(lostDevices));
     }
 
-    /** Named amounts and the number of allocations are never detected. */
+    /**
+     * Whether the node has kept its named amounts and its limit on allocations. Neither is ever detected by the client.
+     */
     private static boolean keepsAmounts(Node before, Node now) {
         return now.amounts().covers(before.amounts())
                 && now.equipment().allocationsMax() == before.equipment().allocationsMax();
     }
 
-    /** What is offered or missing now in each dimension that has fallen; the others are unlimited. */
+    /**
+     * The capacity that is offered or missing now, in each dimension that has fallen; the other dimensions are
+     * unlimited.
+     */
     private static Resources limits(Node before, Node now) {
         Resources missed = MissingParts.of(before).resources();
         Resources misses = MissingParts.of(now).resources();

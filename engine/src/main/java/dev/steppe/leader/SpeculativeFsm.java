@@ -73,7 +73,10 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
         this(onAppended, onCommitted, history, ApplyRule.NEWEST_LEVEL, ReplayAudit.silent());
     }
 
-    /** The same; it announces {@code maxLevel} as its newest, so that no leader raises the region beyond it. */
+    /**
+     * Creates a state machine that announces {@code maxLevel} as its newest level, so that no leader raises the region
+     * beyond it.
+     */
     SpeculativeFsm(
             Consumer<AppendedView> onAppended,
             Consumer<StateView> onCommitted,
@@ -169,7 +172,10 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
         }
     }
 
-    /** Copies every row: tables append in place to arrays that they share with older views. */
+    /**
+     * Rebuilds the state from the last committed view. It copies every row, since tables append in place to arrays that
+     * they share with older views.
+     */
     @Override
     public void rollBack() {
         reloadCount++;

@@ -21,7 +21,8 @@ final class StalledWaits {
     }
 
     /**
-     * A command that the log has not taken goes back to its sender, whose next attempt learns the reason.
+     * Ends the waits if the log is stalled. A command that the log has not accepted goes back to its sender, whose next
+     * attempt learns the reason.
      *
      * @param awaitsOtherPlanners whether jobs settle only through the entries of another server
      */

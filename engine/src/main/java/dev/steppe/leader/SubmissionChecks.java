@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * words all refusals. Any thread; a thread has a validator to itself while it uses it, and never waits for one.
  */
 final class SubmissionChecks {
-    /** Each has caches of some megabytes, and together they are faster than apply. */
+    /** Each validator has caches of some megabytes, and two together are faster than apply. */
     private static final int VALIDATOR_COUNT = 2;
 
     private static final byte[] NO_BODY = {};
 
-    /** Null while a thread uses it. */
+    /** The idle validators; a slot is null while a thread uses its validator. */
     private final AtomicReferenceArray<@Nullable RequestValidator> idle = new AtomicReferenceArray<>(VALIDATOR_COUNT);
 
     /** {@code maxEntryBytes}: the longest command that the log accepts. */
@@ -59,7 +59,9 @@ final class SubmissionChecks {
         return call != null && validator.isDecodable(call) ? NO_BODY : null;
     }
 
-    /** Null unless the message submits a job of one region, or proposes the call of a worker. */
+    /**
+     * The request in the message, if it submits a job of one region or proposes the call of a worker; otherwise null.
+     */
     private static @Nullable Ask checkedRequestOf(LeaderMessage.External message) {
         Ask request = null;
         if (message instanceof LeaderMessage.Request direct) {

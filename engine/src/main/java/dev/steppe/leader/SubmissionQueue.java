@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Jobs that are about to be proposed: submitted ones, with or without their sources, and dispatched ones. While several
- * entries with jobs are on their way, those that arrive wait, and go together in the next one: many jobs then cost few
- * entries, and a single one waits for nobody. Owned by the leader agent.
+ * Jobs that are about to be proposed: submitted jobs, with or without their sources, and dispatched jobs. While several
+ * entries with jobs are in flight, new jobs wait and share the next entry: many jobs then cost few entries, and a
+ * single job is not delayed. Owned by the leader agent.
  *
  * <p>An unnamed dispatch needs its own entry, after which its child is named; the HTTP API therefore generates a name.
  *
@@ -28,11 +28,11 @@ import java.util.function.Consumer;
  * one of their jobs, has dependencies, or is a dispatch.
  */
 final class SubmissionQueue {
-    /** Jobs of one entry. */
+    /** The most jobs in one entry. */
     private static final int JOBS_MAX = 256;
     /**
-     * Entries on their way before jobs wait: with fewer, clients with few open requests would wait for each other.
-     * Neither a single entry nor a pause of 5 ms between entries saves processor time under load.
+     * Jobs wait once this many entries are in flight. With fewer, clients with few open requests would wait for each
+     * other. Neither a single entry nor a pause of 5 ms between entries saves processor time under load.
      */
     private static final int ENTRIES_MAX = 4;
 
@@ -113,7 +113,7 @@ final class SubmissionQueue {
         waitingBytes += lengthBytes;
     }
 
-    /** Proposes what waits, unless enough entries are on their way; returns the number of jobs. */
+    /** Proposes the waiting jobs and stops, unless enough entries are in flight; returns the number of jobs. */
     int doWork() {
         int count = openCount >= ENTRIES_MAX ? 0 : waiting.size();
         if (count > 0) {
@@ -130,7 +130,7 @@ final class SubmissionQueue {
         return count;
     }
 
-    /** Proposes what waits now, so that the next command comes after it. */
+    /** Proposes all waiting jobs and stops now, so that the next command follows them. */
     void flush() {
         flushJobs();
         flushStops();
@@ -182,7 +182,7 @@ final class SubmissionQueue {
         return items;
     }
 
-    /** Answers those whose jobs were in one entry. */
+    /** Responds to the requests whose jobs shared an entry. */
     private final class BatchHandler implements Proposals.OutcomeHandler {
         private final List<Waiting> batch;
 

@@ -92,7 +92,7 @@ final class TaskStateQueue {
         waitingBytes += sizeBytes;
     }
 
-    /** Proposes what waits, unless an entry is in flight; returns the number of requests. */
+    /** Proposes the waiting writes, unless an entry is in flight; returns the number of requests. */
     int doWork() {
         if (isInFlight || waiting.isEmpty()) {
             return 0;

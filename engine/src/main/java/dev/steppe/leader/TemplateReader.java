@@ -16,12 +16,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group as whose tasks the templates of an allocation read.
+ * The job and group whose rights apply when the templates of an allocation read.
  *
- * @param job that of the allocation, or its parent
+ * @param job the job of the allocation, or its parent
  */
 record TemplateReader(JobKey job, TaskGroup group) {
-    /** Null if the allocation is missing or has ended. */
+    /** The reader for an allocation; null if the allocation is missing or has ended. */
     static @Nullable TemplateReader of(@Nullable Allocation row, StateView view) {
         if (row == null || row.status().client().isTerminal()) {
             return null;

@@ -47,7 +47,10 @@ final class VariableRequests {
         }
     }
 
-    /** {@code task} is empty for a client that reads for all tasks of the allocation at once. */
+    /**
+     * Reads variables for a task. {@code task} is empty for a client that reads for all tasks of the allocation at
+     * once.
+     */
     void handle(ReadVariables read, String task, Consumer<Answer> onResponse, StateView view) {
         TemplateReader found = TemplateReader.of(view.allocation(read.allocation()), view);
         if (found == null || !(task.isEmpty() || found.hasTask(task))) {

@@ -38,11 +38,11 @@ final class VariableWatches {
 
     /** Finds what an allocation may read. */
     interface KeysOf {
-        /** Empty if the allocation does not run on the node. */
+        /** The keys that decide what the allocation reads; empty if it does not run on the node. */
         List<String> keys(String nodeId, VariablesMark known, StateView view);
     }
 
-    /** Each request is equal to itself only. */
+    /** A waiting request, compared by identity. */
     private static final class Waiting {
         private final WatchVariables watch;
         private final Consumer<Answer> onResponse;
@@ -121,7 +121,7 @@ final class VariableWatches {
         return answeredCount;
     }
 
-    /** This server no longer leads: returns the waiting requests, and forgets everything. */
+    /** Passes the waiting requests to {@code again} and forgets everything, since this server no longer leads. */
     void end(Consumer<LeaderMessage.Request> again) {
         List<Waiting> all = new ArrayList<>(byDeadline);
         all.removeIf(waiter -> !isWaiting(waiter));

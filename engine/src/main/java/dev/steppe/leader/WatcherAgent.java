@@ -23,7 +23,7 @@ final class WatcherAgent implements WakeableAgent {
     /**
      * A failure of the plugin.
      *
-     * @param count which one, from 1; 0 = none yet
+     * @param count the number of the failure, from 1; 0 = none yet
      * @param message why the plugin was stopped
      */
     record Failure(int count, String message) {}
@@ -43,6 +43,8 @@ final class WatcherAgent implements WakeableAgent {
     private volatile Failure failure = new Failure(0, "");
 
     /**
+     * Creates an agent whose watcher is not started yet.
+     *
      * @param regions all federated regions
      * @param intents passes an intent to the leader agent; false if its mailbox is full. Called on this agent
      */
@@ -157,12 +159,12 @@ final class WatcherAgent implements WakeableAgent {
         }
     }
 
-    /** The watcher is given up anyway, and its first failure says why. */
+    /** Closes a failed watcher, and only logs an exception: the first failure has reported the cause. */
     private void closeQuietly() {
         try {
             watcher.close();
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-            // It is given up anyway; the first failure says why.
+            // The watcher is dropped anyway.
             System.getLogger("dev.steppe").log(System.Logger.Level.DEBUG, "a failed rollout watcher does not close", e);
         }
     }

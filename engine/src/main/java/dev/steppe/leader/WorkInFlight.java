@@ -15,8 +15,8 @@ import java.util.List;
 
 /**
  * The entries of this leader that have no outcome yet, and may give a job something to place. Apply may lag behind the
- * log, so such a job can wait in a committed entry that the queue has not seen. No lower priority inherits meanwhile.
- * Owned by the leader agent.
+ * log, so such a job can wait in a committed entry that the queue has not seen. Meanwhile no job of a lower priority
+ * inherits freed room. Owned by the leader agent.
  */
 final class WorkInFlight {
     private static final int NONE = Integer.MIN_VALUE;
@@ -99,7 +99,10 @@ final class WorkInFlight {
         return priority == 0 ? priorityOf(child.parent(), view) : priority;
     }
 
-    /** A job that the view lacks counts through the entry that creates it. */
+    /**
+     * The priority of the job; {@link #NONE} if the view lacks it, since it then counts through the entry that creates
+     * it.
+     */
     private static int priorityOf(JobKey key, StateView view) {
         JobVersion job = view.job(key);
         return job == null ? NONE : job.spec().priority();
@@ -116,7 +119,7 @@ final class WorkInFlight {
         return highest;
     }
 
-    /** Undoes {@link #track} for the latest command, which the log has not taken. */
+    /** Undoes {@link #track} for the latest command, which the log has not accepted. */
     void forget(Proposals.OutcomeHandler tracked) {
         if (tracked instanceof Entry) {
             entries.removeLast();

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The only acknowledgement is the evaluation's row: a terminal or newly blocked row ends the lease. A conclusion
  * that never reached the log therefore never counts. The exception is a woken evaluation that finds no node again,
- * whose row says that already.
+ * whose row records that already.
  *
  * <p>See {@code engine/docs/jobs/queue.md}.
  *
@@ -54,10 +54,13 @@ import org.jspecify.annotations.Nullable;
 public final class EvalBroker {
     private static final long ASIDE_MS = 1_000;
 
-    /** So many jobs of an earlier leader's queue are read in a duty cycle, which takes about a millisecond. */
+    /** How many jobs of an earlier leader's queue are read in a duty cycle, which takes about a millisecond. */
     private static final int READ_MAX = 128;
 
-    /** The same while nothing is leased before all are read. The queue only notes them then, and indexes them later. */
+    /**
+     * The limit on reads in a duty cycle while nothing is leased until all jobs are read. The queue then only notes the
+     * jobs, and indexes them later.
+     */
     private static final int OUTDATED_READ_MAX = 8 * READ_MAX;
 
     private final BrokerConfig config;
@@ -67,7 +70,10 @@ public final class EvalBroker {
     private final Map<JobKey, JobEvaluations> jobs = new HashMap<>(); // look-up only, never iterated
     private final ReadyEvaluations ready = new ReadyEvaluations();
     private final TreeSet<TrackedEvaluation> timers = new TreeSet<>(TrackedEvaluation.TIMER_ORDER);
-    /** Of the evaluations that the current view concludes, for the blocked evaluations that follow in it. */
+    /**
+     * The shortfalls of the evaluations that the current view concludes, kept for the blocked evaluations that follow
+     * in that view.
+     */
     private final Map<JobKey, Shortfall> shortfalls = new TreeMap<>();
 
     /** By priority, how many jobs have an evaluation that is ready, leased or awaits another delivery. */
@@ -85,7 +91,9 @@ public final class EvalBroker {
         this(config, output, () -> 0, PluginChecks.installed());
     }
 
-    /** The same with a clock for {@link Lease#readyNs}, on which no decision depends, and the planners' checks. */
+    /**
+     * An empty broker with the planners' checks, and a clock for {@link Lease#readyNs}, on which no decision depends.
+     */
     public EvalBroker(BrokerConfig config, BrokerOutput output, NanoClock clock, PluginChecks checks) {
         queue = new JobQueue(this::wake, checks);
         unread = new UnreadWaiters(checks, this::readWaiter);
@@ -106,13 +114,13 @@ public final class EvalBroker {
         urgent.forEach(row -> cancelEndedWait(row, view, nowMs));
     }
 
-    /** After {@link #lead}: goes on from the schedule of another broker. Reads the whole queue at once. */
+    /** Continues from the schedule of another broker; call it after {@link #lead}. Reads the whole queue at once. */
     public void resume(Schedule earlier) {
         queue.resume(earlier);
         unread.read(Integer.MAX_VALUE);
     }
 
-    /** Returns false if the evaluation has been read or concluded since the election. */
+    /** Starts to track a blocked evaluation. Returns false if it has been read or concluded since the election. */
     private boolean readWaiter(long evalId) {
         Evaluation row =
                 byId.containsKey(evalId) ? null : Objects.requireNonNull(newest).evaluation(evalId);
@@ -123,7 +131,10 @@ public final class EvalBroker {
         return true;
     }
 
-    /** A new evaluation of a job is planned from the job's place in the queue, and may end its wait. */
+    /**
+     * Reads the job's blocked evaluation first. A new evaluation of a job is planned from the job's place in the queue,
+     * and may end its wait.
+     */
     private void readWaiterOf(JobKey job, StateView view) {
         Evaluation blocked = jobs.containsKey(job) ? null : view.blockedEvaluationOf(job);
         if (blocked != null && blocked.createIndex() <= resetIndex) {
@@ -132,8 +143,9 @@ public final class EvalBroker {
     }
 
     /**
-     * The last leader may have ended after the evaluation that an opened gate created, and before it cancelled the wait
-     * for that gate. Nothing else wakes such a wait, and its job would never count as ended.
+     * Cancels a wait for a gate that has opened. The last leader may have ended after the opened gate had created its
+     * evaluation, and before it cancelled the wait. Nothing else wakes such a wait, and its job would never count as
+     * ended.
      */
     private void cancelEndedWait(Evaluation row, StateView view, long nowMs) {
         TrackedEvaluation tracked = byId.get(row.id());
@@ -181,8 +193,9 @@ public final class EvalBroker {
     }
 
     /**
-     * The end that has opened the gate of a job has also freed capacity. The job joins the queue before that is handed
-     * out, with the evaluation that has waited for the gate. Its new evaluation is then planned with its grants.
+     * Adds a job whose gate has opened to the queue, with the evaluation that has waited for the gate. The end that
+     * opened the gate has also freed capacity, and the job must join before that capacity is handed out. Its new
+     * evaluation is then planned with its grants.
      */
     private void enterReleased(JobKey key, StateView view, long nowMs) {
         JobEvaluations job = jobs.get(key);
@@ -263,7 +276,7 @@ public final class EvalBroker {
     /**
      * See {@link JobQueue#heirsOf}.
      *
-     * @param proposedPriority the highest of the jobs that entries beyond the view may give something to place
+     * @param proposedPriority the highest priority of the jobs that entries beyond the view may give something to place
      */
     public List<Heir> heirsOf(FreedRoom room, int proposedPriority) {
         int planningPriority = holderCounts.isEmpty() ? Integer.MIN_VALUE : holderCounts.lastKey();
@@ -304,8 +317,8 @@ public final class EvalBroker {
     }
 
     /**
-     * Sets the ready evaluations aside for a second that pass {@code mustWait}, up to the first that does not. No
-     * delivery is counted against them. Call it before {@link #lease}.
+     * Sets ready evaluations aside for a second, in order, as long as they match {@code mustWait}. No delivery is
+     * counted against them. Call it before {@link #lease}.
      */
     public void setAside(Predicate<Evaluation> mustWait, long nowMs) {
         for (TrackedEvaluation waiter = ready.peek();
@@ -359,7 +372,7 @@ public final class EvalBroker {
     }
 
     /**
-     * Like {@link #nack}, for a plan that the log has not taken: the delivery does not count against the evaluation.
+     * Like {@link #nack}, for a plan that the log has not accepted: the delivery does not count against the evaluation.
      */
     public void postpone(long evalId, long token, long nowMs) {
         TrackedEvaluation leased = leased(evalId, token);
@@ -528,8 +541,9 @@ public final class EvalBroker {
         unblock(job, known);
         byId.remove(row.id());
         job.trackedCount--;
-        // An evaluation with placement failures leaves them to the blocked evaluation that it created. That of a
-        // system job creates none if no node is feasible, and the job must not go on waiting with an earlier one.
+        // An evaluation with placement failures leaves them to the blocked evaluation that it created. A system job's
+        // evaluation creates none if no node is feasible, and the job must not keep waiting with an earlier blocked
+        // evaluation.
         boolean endsEarlierWait = row.type().isOnEveryNode()
                 && job.blocked != null
                 && job.blocked.row().createIndex() < row.modifyIndex();

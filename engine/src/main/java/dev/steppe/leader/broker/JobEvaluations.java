@@ -22,7 +22,7 @@ final class JobEvaluations {
     /** Open evaluations of the job; this object is dropped with the last of them. */
     int trackedCount;
 
-    /** Null until one waits, which is rare. */
+    /** The evaluations that wait for the holder; null until the first is added, which is rare. */
     private @Nullable TreeSet<TrackedEvaluation> waiting;
 
     /** The job's only blocked evaluation: of two, the one planned on the newer view. It may be the holder. */
@@ -39,12 +39,12 @@ final class JobEvaluations {
         waiting.add(tracked);
     }
 
-    /** Returns whether it waited. */
+    /** Removes a waiting evaluation; returns whether it was waiting. */
     boolean removeWaiting(TrackedEvaluation tracked) {
         return waiting != null && waiting.remove(tracked);
     }
 
-    /** Removes and returns the first that waits; null if none does. */
+    /** Removes and returns the first waiting evaluation; null if there is none. */
     @Nullable
     TrackedEvaluation pollWaiting() {
         return waiting == null ? null : waiting.pollFirst();

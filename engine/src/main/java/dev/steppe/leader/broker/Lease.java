@@ -28,7 +28,8 @@ public record Lease(
 
     /**
      * Whether a woken job is planned before a pending evaluation: by priority, then by age. The job is as old as the
-     * first evaluation that found no node for it. Its blocked one is younger than all submissions that waited then.
+     * first evaluation that found no node for it. Its blocked evaluation is younger than all submissions that waited
+     * then.
      */
     public static boolean goesBefore(Evaluation woken, Evaluation pending) {
         long sinceId = woken.blockage().since().evalId();

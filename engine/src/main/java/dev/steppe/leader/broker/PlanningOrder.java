@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The leases that one planner has yet to plan, and which comes next. Owned by a planner agent, or by a forecast.
  *
  * <p>A lease that has to wait for the plans in flight steps aside. Later leases pass it in the same duty cycle, as far
- * as they {@link EvaluationRun#mayBePassedBy take nothing from it}. None passes on a newer view, which may have freed
- * capacity; so the plans in flight come to an end, and the lease is planned first then.
+ * as they {@link EvaluationRun#mayBePassedBy take nothing from it}. No lease passes it on a newer view, which may have
+ * freed capacity. So the plans in flight come to an end, and the lease is then planned first.
  */
 public final class PlanningOrder<W extends PlanningOrder.Work> {
     /** Leases that a planner holds at a time; one commit takes as long as many small plans. */
@@ -26,13 +26,16 @@ public final class PlanningOrder<W extends PlanningOrder.Work> {
     /** Planning pauses at this many allocations in flight, as each of them is added to every view before planning. */
     private static final int ROWS_IN_FLIGHT_MAX = 1_024;
 
-    /** Each lease that steps aside has cost an attempt in vain. */
+    /** The most leases that step aside at a time, since each has wasted an attempt. */
     private static final int ASIDE_MAX = 16;
 
     private final Predicate<W> start;
     /** Leases of pending evaluations that are not started yet: by priority, then in the order of their delivery. */
     private final PriorityQueue<W> waiting = new PriorityQueue<>(PlanningOrder::compare);
-    /** The same for woken jobs, which {@linkplain Lease#goesBefore go before} later submissions. */
+    /**
+     * Leases of woken jobs that are not started yet, in the same order. They {@linkplain Lease#goesBefore go before}
+     * later submissions.
+     */
     private final PriorityQueue<W> woken = new PriorityQueue<>(PlanningOrder::compare);
     /** Started leases that are to be planned, in this order. */
     private final ArrayDeque<W> started = new ArrayDeque<>();
@@ -44,7 +47,7 @@ public final class PlanningOrder<W extends PlanningOrder.Work> {
         public final Lease lease;
         public final EvaluationRun run;
 
-        // Copied from the lease, which the order of waiting leases need not read then.
+        // Copied from the lease, so that sorting the waiting leases need not read it.
         private final int priority;
         private final long token;
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A woken job is older than the submissions that came after it, so it goes first, and its granted nodes do not idle
  * behind a burst. But a job competes for its share only once it was planned. So if woken jobs alone keep the planners
- * busy, pending evaluations of the same priority get every second {@link #RUN_COUNT} leases. They cannot take what is
- * granted to a job ahead.
+ * busy, they alternate with pending evaluations of the same priority in runs of {@link #RUN_COUNT} leases. The pending
+ * evaluations cannot take capacity that is granted to a job ahead.
  */
 final class ReadyEvaluations {
     /** Long enough for the plans of a run to share an entry. */
@@ -27,7 +27,7 @@ final class ReadyEvaluations {
         setOf(tracked).add(tracked);
     }
 
-    /** Returns whether it was ready. */
+    /** Removes an evaluation; returns whether it was ready. */
     boolean remove(TrackedEvaluation tracked) {
         return setOf(tracked).remove(tracked);
     }

@@ -51,7 +51,7 @@ final class TrackedEvaluation {
     /** The other open evaluations of its job. */
     final JobEvaluations job;
 
-    /** Of its row, which the orders need not read then. */
+    /** The id and priority are copied from the row, so that the comparators need not read it. */
     private final long id;
 
     private int priority;
@@ -78,7 +78,7 @@ final class TrackedEvaluation {
     @Nullable
     Claims failedUnder;
 
-    /** What that planner could not place, equally long. */
+    /** The shortfall that its last planner reported, kept as long as {@link #failedUnder}. */
     @Nullable
     Shortfall shortfall;
 
@@ -93,7 +93,9 @@ final class TrackedEvaluation {
         return row;
     }
 
-    /** Its position in the sets of ready and waiting evaluations may change, so it must be in neither. */
+    /**
+     * Replaces the row. The sort order may change, so the evaluation must be in neither the ready nor the waiting set.
+     */
     void replaceRow(Evaluation newer) {
         row = newer;
         priority = newer.priority();
@@ -115,7 +117,7 @@ final class TrackedEvaluation {
         return failures.stream().map(GroupFailure::group).toList();
     }
 
-    /** Whether {@code newer} has the response to this row, and is not just a rewritten question. */
+    /** Whether {@code newer} records a planner's response to this row, and is not merely a rewrite of it. */
     boolean isAnsweredBy(Evaluation newer) {
         return newer.status() == Evaluation.Status.BLOCKED
                 && (row.status() == Evaluation.Status.PENDING || newer.modifyIndex() > row.modifyIndex());

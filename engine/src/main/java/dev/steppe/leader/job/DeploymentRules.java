@@ -62,14 +62,16 @@ final class DeploymentRules {
                 || isPromised(deployment);
     }
 
-    /** Whether a new leader has it evaluated: it is rolling out, or has lost health while it is paused or waits. */
+    /**
+     * Whether a new leader evaluates the deployment: it is rolling out, or has lost health while it is paused or waits.
+     */
     static boolean isUnderWay(Deployment deployment) {
         return deployment.status() == DeploymentStatus.RUNNING
                 || isPausedWithUnhealthy(deployment)
                 || (deployment.status().isAwaitingOthers() && !deployment.isHealthy());
     }
 
-    /** Such a deployment cannot fail, so its unhealthy allocations have to be replaced. */
+    /** Whether the deployment is paused and has unhealthy allocations. It cannot fail, so they have to be replaced. */
     static boolean isPausedWithUnhealthy(Deployment deployment) {
         return deployment.status() == DeploymentStatus.PAUSED
                 && deployment.groups().stream().anyMatch(group -> group.unhealthyCount() > 0);

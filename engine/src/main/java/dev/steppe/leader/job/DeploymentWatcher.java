@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the open deployments of its region. Fails a deployment at its first unhealthy allocation if its update block
- * says so, at its progress deadline, and, without a rollout watcher, at its stall time; creates an evaluation when
- * health has changed, or a node under the deployment of a system job. Time is log time. Owned by the leader agent; a
- * new leader waits for a second before it acts on deadlines.
+ * requires that, at its progress deadline, and, without a rollout watcher, at its stall time; creates an evaluation
+ * when health has changed, or when a node has changed during the deployment of a system job. Time is log time. Owned by
+ * the leader agent; a new leader waits for a second before it acts on deadlines.
  *
  * <p>A deployment is judged when a journal names it or its deadline has come, so the cost of a view does not depend on
  * how many are open.
@@ -53,7 +53,7 @@ public final class DeploymentWatcher {
 
     private static final class Watched {
         private Deployment deployment;
-        /** The same, as in {@link DeploymentRules#judged}. */
+        /** The deployment as {@link DeploymentRules#judged} returns it. */
         private Deployment judged;
 
         /** Group with an unhealthy allocation that will not be replaced; empty = none. */
@@ -168,7 +168,10 @@ public final class DeploymentWatcher {
         onTime(nowMs, proposals);
     }
 
-    /** Apply evaluates no job for a node that becomes ineligible, or that goes down without an allocation of it. */
+    /**
+     * Whether any node has changed. Apply evaluates no job when a node becomes ineligible, or goes down without an
+     * allocation of that job.
+     */
     private static boolean hasNodeChanged(StateView before, StateView newView) {
         IntStream ordinals = newView.journal().sinceIndex() > before.index()
                 ? IntStream.range(0, newView.nodeCount())
@@ -266,7 +269,7 @@ public final class DeploymentWatcher {
 
     /** Called in each duty cycle: a leader that was paused has not yet read the reports of that time. */
     public void onCycle(long nowMs) {
-        // Not twice in a row, or a leader that is always slow would never judge.
+        // Two pauses in a row do not count, or a leader that is always slow would never judge a deployment.
         if (nowMs - ranMs > PAUSE_MS && ranMs >= pausedUntilMs) {
             pausedUntilMs = nowMs + 2 * PAUSE_MS;
             settledMs = pausedUntilMs;
@@ -294,7 +297,10 @@ public final class DeploymentWatcher {
         return judgedCount + changes.visitedCount();
     }
 
-    /** Returns when the deployment must be judged again, unless it changes before. */
+    /**
+     * Proposes the failure or the promotion if it is due. Returns when the deployment must be judged again, unless it
+     * changes before.
+     */
     private long failOrPromote(Watched watched, long nowMs, Consumer<Command> proposals) {
         Deployment deployment = watched.judged;
         DeploymentRules.Failure failure =
@@ -318,7 +324,10 @@ public final class DeploymentWatcher {
         return Math.min(dueMs, watched.notPromotedBeforeMs);
     }
 
-    /** Returns when to check again, unless the deployment changes before. */
+    /**
+     * Proposes to complete a deployment that has baked. Returns when to check again, unless the deployment changes
+     * before.
+     */
     private static long completeIfBaked(Watched watched, long nowMs, Consumer<Command> proposals) {
         Deployment deployment = watched.deployment;
         RolloutMembership membership = deployment.membership();
@@ -339,7 +348,7 @@ public final class DeploymentWatcher {
         return Math.max(bakedMs, watched.notCompletedBeforeMs);
     }
 
-    /** Names the allocation with the reason of its client, or else the group. */
+    /** The detail of a failure: an unhealthy allocation with its client's reason, or else the group. */
     private String detail(Deployment deployment, String group) {
         StateView current = view;
         if (group.isEmpty() || current == null) {

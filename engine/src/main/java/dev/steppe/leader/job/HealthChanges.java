@@ -22,7 +22,7 @@ final class HealthChanges {
     /** The evaluations that were proposed and that no view has shown yet, by deployment. */
     private final TreeMap<Long, Change> proposed = new TreeMap<>();
 
-    /** Only for lookup, never iterated. */
+    /** The waiting deployments of each job; never iterated. */
     private final Map<JobKey, Set<Long>> waitingByJob = new HashMap<>();
     /** Waiting deployments whose health or evaluations have changed since {@link #take}. */
     private final TreeSet<Long> toCheck = new TreeSet<>();
@@ -30,7 +30,10 @@ final class HealthChanges {
     private long seenIndex;
     private long visitedCount;
 
-    /** {@code index}: of the view that showed the newest change, or on which the evaluation was proposed. */
+    /**
+     * A change of health, or a proposed evaluation. {@code index} is that of the view which showed the newest change,
+     * or on which the evaluation was proposed.
+     */
     private record Change(JobKey job, long index) {}
 
     /** {@code view} shows a change of health in this deployment. */

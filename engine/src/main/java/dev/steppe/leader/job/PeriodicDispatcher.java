@@ -30,12 +30,12 @@ import java.util.function.Consumer;
  */
 final class PeriodicDispatcher {
     private final Map<JobKey, Entry> entries = new TreeMap<>();
-    /** Immutable: replaced as a whole. */
+    /** The skipped jobs with their reasons. The map is immutable, and replaced as a whole. */
     private SortedMap<JobKey, String> skipped = Collections.emptySortedMap();
 
     private final DeadlineQueue<JobKey> launches = new DeadlineQueue<>();
 
-    /** No entry is scheduled from a later time. */
+    /** An upper bound of the times from which the entries are scheduled. */
     private long latestSinceMs;
     /** The wall clock of the last duty cycle. */
     private long lastWallMs;
@@ -147,7 +147,7 @@ final class PeriodicDispatcher {
         }
     }
 
-    /** Schedules the jobs from now that were scheduled from a time in the future. */
+    /** Reschedules from now every job that was scheduled from a time in the future. */
     private void setBack(long wallMs) {
         latestSinceMs = 0;
         new TreeMap<>(entries).forEach((key, entry) -> {

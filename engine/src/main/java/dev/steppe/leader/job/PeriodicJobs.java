@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeriodicJobs {
     private static final System.Logger LOG = System.getLogger("dev.steppe");
-    /** Rows of one command, which must fit into the smallest entry. */
+    /** The most rows in one command, which must fit into the smallest entry. */
     private static final int WRITES_MAX_COUNT = 16;
 
     private final PeriodicDispatcher dispatcher = new PeriodicDispatcher();
@@ -49,7 +49,10 @@ public final class PeriodicJobs {
         @Nullable
         Refusal refusal(Command.LaunchPeriodic launch, StateView view);
 
-        /** {@code onEnd} gets null if the command may not have been applied, and nothing once the leadership ends. */
+        /**
+         * Proposes a command. {@code onEnd} gets null if the command may not have been applied, and is not called once
+         * the leadership ends.
+         */
         void propose(Command command, Consumer<@Nullable CommandOutcome> onEnd);
     }
 
@@ -174,7 +177,7 @@ public final class PeriodicJobs {
                 skip.cause() == Cause.OVERLAP ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING;
         LOG.log(level, "periodic job " + key + ": " + skip.message());
         Write write = SkippedLaunch.TABLE.put(key, skip, Command.ANY_INDEX);
-        if (KeyValue.refusal(write.key()).isEmpty()) { // Otherwise it would fail the rows beside it.
+        if (KeyValue.refusal(write.key()).isEmpty()) { // An invalid key would fail the other rows of the command.
             unstored.put(key, write);
         }
     }

@@ -15,11 +15,14 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Names the jobs and timetables whose start time has come. It follows the wall clock, which unlike log time goes on
- * while no server runs. Owned by the leader agent.
+ * Proposes to release the jobs and timetables whose start time has come. It follows the wall clock, which unlike log
+ * time goes on while no server runs. Owned by the leader agent.
  */
 public final class StartTimeWatcher {
-    /** Each job may be a timetable, so an entry moves at most as many tasks as one backlog takes. */
+    /**
+     * The most jobs in one entry. Each job may be a timetable, and an entry must not move more tasks than one backlog
+     * holds.
+     */
     private static final int JOBS_MAX = Backlog.TASKS_MAX / WaitingTask.TIMED_MAX;
     /** A proposal that no view shows after this long is repeated. */
     private static final long REPEAT_MS = 2_000;
@@ -28,7 +31,10 @@ public final class StartTimeWatcher {
     private final DeadlineQueue<TimedJob> starts = new DeadlineQueue<>();
     private final Map<JobKey, TimedJob> known = new HashMap<>(); // look-up only
 
-    /** The oldest comes first, so that tasks with one start time keep their order across timetables. */
+    /**
+     * A job with a start time. The oldest job sorts first, so that tasks with the same start time keep their order
+     * across timetables.
+     */
     private record TimedJob(long createIndex, JobKey key) implements Comparable<TimedJob> {
         @Override
         public int compareTo(TimedJob other) {

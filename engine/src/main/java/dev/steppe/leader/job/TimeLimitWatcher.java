@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has apply stop the allocations that run beyond their {@link TimeLimits}. The deadlines follow from stored rows, so
- * every leader has the same. Time is log time. Owned by the leader agent.
+ * Proposes to stop the allocations that run beyond their {@link TimeLimits}. The deadlines follow from stored rows, so
+ * every leader computes the same deadlines. Time is log time. Owned by the leader agent.
  */
 public final class TimeLimitWatcher {
     private static final int IDS_MAX = 256;

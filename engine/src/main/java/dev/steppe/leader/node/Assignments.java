@@ -30,7 +30,7 @@ public final class Assignments {
 
     private Assignments() {}
 
-    /** All that should run on these nodes. */
+    /** The assignments of all allocations that should run on these nodes. */
     public static Answer of(long requestId, List<String> nodeIds, StateView view) {
         Refusal refusal = CommandRules.nodeIds(nodeIds);
         if (refusal != null) {
@@ -52,7 +52,7 @@ public final class Assignments {
         return new Assigned(requestId, view.index(), assignments);
     }
 
-    /** All that should run on a node, and {@code mayStart}. */
+    /** The assignments of the allocations that should run on a node and match {@code mayStart}. */
     public static Answer of(long requestId, String nodeId, StateView view, Predicate<Allocation> mayStart) {
         Refusal refusal = CommandRules.nodeIds(List.of(nodeId));
         if (refusal != null) {
@@ -85,7 +85,7 @@ public final class Assignments {
                 withoutAmounts(allocation.held()));
     }
 
-    /** A client enforces no named amount, and one of an earlier release could not read them. */
+    /** Removes the named amounts: a client enforces none, and a client of an earlier release could not read them. */
     private static Held withoutAmounts(Held held) {
         return held.hasAmounts() ? new Held(held.ports(), held.cores(), held.devices(), held.memoryMaxMb()) : held;
     }

@@ -32,7 +32,7 @@ final class DrainRound {
     final List<AllocationId> moving = new ArrayList<>();
     /** Allocations of batch jobs that leave and are not replaced. */
     final List<AllocationId> stopping = new ArrayList<>();
-    /** Nodes that nothing has to leave any more. */
+    /** Nodes on which no allocation is left to move or stop. */
     final List<String> emptyNodes = new ArrayList<>();
 
     /** Allocations of services that leave as soon as their group can spare them. */
@@ -46,6 +46,8 @@ final class DrainRound {
     private long nextForceMs = Drain.NEVER;
 
     /**
+     * Creates a round on one view.
+     *
      * @param marked allocations that were proposed to leave, which the view need not show yet
      * @param endingNodes nodes on which clients are still stopping allocations
      */
@@ -66,9 +68,9 @@ final class DrainRound {
         return nextForceMs;
     }
 
-    /** Takes the allocations of a draining node that need not wait for those of other nodes. */
+    /** Selects the allocations of a draining node that need not wait for allocations of other nodes. */
     void visit(NodeRow node) {
-        Drain drain = node.drains().current(); // None if a server of release e3bee49 set the node to draining.
+        Drain drain = node.drains().current(); // The drain is null if release e3bee49 set the node to draining.
         boolean isForced = drain != null && drain.forceTimeMs() <= nowMs;
         if (drain != null && !isForced) {
             nextForceMs = Math.min(nextForceMs, drain.forceTimeMs());
@@ -105,8 +107,9 @@ final class DrainRound {
     }
 
     /**
-     * Whether it is a canary that may leave at once; the deployment places another. In a group below its count they
-     * leave one by one, and a healthy one stays while it makes up for replicas that the group has lost.
+     * Whether the allocation is a canary that may leave at once; the deployment places another. In a group below its
+     * count, canaries leave one by one, and a healthy canary stays while it makes up for replicas that the group has
+     * lost.
      */
     private boolean takeSpareCanary(AllocationCursor row) {
         if (!row.origin().canary() || !view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
@@ -129,7 +132,7 @@ final class DrainRound {
         return job == null ? 0 : job.spec().group(group).map(TaskGroup::count).orElse(0);
     }
 
-    /** Takes as many of the waiting allocations as their groups can spare, the oldest first. */
+    /** Selects as many of the waiting allocations as their groups can spare, the oldest first. */
     void spare() {
         waiting.forEach((key, ids) -> {
             JobVersion job = view.job(key);
@@ -158,7 +161,10 @@ final class DrainRound {
         (staysStopped ? stopping : moving).add(id);
     }
 
-    /** A handler must be safe to repeat, so its task needs no operator to run again. */
+    /**
+     * Whether the allocation's job has a handler. A handler must be safe to repeat, so its task runs again without an
+     * operator.
+     */
     private boolean hasHandler(AllocationCursor row) {
         JobVersion job = view.job(row.job());
         return job != null && job.spec().hasHandler();

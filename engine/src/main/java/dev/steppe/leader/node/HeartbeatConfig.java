@@ -35,12 +35,12 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
         graceMs = Math.min(graceMs, INTERVAL_MAX_MS);
     }
 
-    /** With an interval that grows with the number of nodes. */
+    /** Creates settings whose interval grows with the number of nodes. */
     public HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, long failoverMinMs) {
         this(intervalMs, spacingNs, graceMs, failoverMinMs, false);
     }
 
-    /** With a grace of one interval, and 30 intervals after a failover. */
+    /** Creates settings with a grace of one interval, and a wait of 30 intervals after a failover. */
     public HeartbeatConfig(long intervalMs, int beatsPerSecond) {
         this(
                 intervalMs,
@@ -49,12 +49,12 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
                 FAILOVER_INTERVALS * Math.min(intervalMs, INTERVAL_MAX_MS));
     }
 
-    /** With at most 50 heartbeats a second. */
+    /** Creates settings for at most 50 heartbeats a second. */
     public static HeartbeatConfig every(long intervalMs) {
         return new HeartbeatConfig(intervalMs, BEATS_PER_SECOND);
     }
 
-    /** The same with an interval that holds for any number of nodes. */
+    /** A copy whose interval holds for any number of nodes. */
     public HeartbeatConfig fixed() {
         return new HeartbeatConfig(intervalMs, spacingNs, graceMs, failoverMinMs, true);
     }
@@ -64,7 +64,10 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
         return isFixed ? sessionTtlMs(view) : ttlMs(view.nodes().nodeCount());
     }
 
-    /** The same for a worker's session. Below level 5, a member of an earlier release may have promised it more. */
+    /**
+     * The longest time between two heartbeats of a worker's session. Below level 5, a member of an earlier release may
+     * have promised the worker more than the interval.
+     */
     long sessionTtlMs(StateView view) {
         return view.follows(ApplyRule.SESSIONS_CLOSE)
                 ? intervalMs
@@ -89,12 +92,12 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
         return Math.max(failoverMinMs, 2 * ttlMs(nodeCount) + graceMs());
     }
 
-    /** How long a node that fell silent with many others is waited for at least. */
+    /** The shortest wait for a node that fell silent together with many others. */
     long holdMs() {
         return HOLD_INTERVALS * intervalMs;
     }
 
-    /** How long it is waited for at most. */
+    /** The longest wait for a node that fell silent together with many others. */
     long holdMaxMs() {
         return HOLD_MAX_INTERVALS * intervalMs;
     }
@@ -112,12 +115,12 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
         return STEADY_MAX_INTERVALS * intervalMs;
     }
 
-    /** How long a node that comes back with allocations is waited for to report on them. */
+    /** How long the leader waits for a returning node to report on its allocations. */
     long syncMs() {
         return SYNC_INTERVALS * intervalMs;
     }
 
-    /** What a pause of the leader agent may last without being added to the time of every node. */
+    /** The longest pause of the leader agent that does not extend the lease of every node. */
     public long pauseMs() {
         return graceMs() / 2;
     }

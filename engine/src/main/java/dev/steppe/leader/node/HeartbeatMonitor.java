@@ -37,9 +37,11 @@ import org.jspecify.annotations.Nullable;
  * new leader, and when many nodes fall silent together. Its tasks have stopped by then, so waiting would save none.
  */
 public final class HeartbeatMonitor {
-    /** Nodes in one proposal. */
+    /** The most nodes in one proposal. */
     private static final int BATCH_MAX_COUNT = 256;
-    /** Live allocations on the nodes of one proposal: apply refuses to evaluate more than 65,536 jobs at once. */
+    /**
+     * The most live allocations on the nodes of one proposal: apply refuses to evaluate more than 65,536 jobs at once.
+     */
     public static final int LIVE_MAX_COUNT = 32_768;
     /** A proposed change that no view shows after this long is proposed again. */
     private static final long REPEAT_MS = 5_000;
@@ -48,9 +50,9 @@ public final class HeartbeatMonitor {
 
     private final HeartbeatConfig config;
     private final ZoneSilence silence = new ZoneSilence();
-    /** By ordinal. */
+    /** The leases by node ordinal. */
     private final List<NodeLease> leases = new ArrayList<>();
-    /** Only for lookup, never iterated. */
+    /** The leases by node id; never iterated. */
     private final Map<String, NodeLease> byId = new HashMap<>();
 
     private final Map<NodeStatus, List<NodeLease>> changes = new EnumMap<>(NodeStatus.class);
@@ -69,7 +71,7 @@ public final class HeartbeatMonitor {
         this.config = config;
     }
 
-    /** This server leads: every node has the time after a failover to be heard of. */
+    /** Begins a leadership, in which every node has the failover time to send its first heartbeat. */
     public void start(StateView newView, long nowMs) {
         stop();
         view = newView;
@@ -291,9 +293,9 @@ public final class HeartbeatMonitor {
     }
 
     /**
-     * Proposes the next status of a node that is heard of again. It is ready when it has been heard of for long enough
-     * and its client has reported on the allocations that count there. Until then allocations on it go on, but no new
-     * ones come.
+     * Proposes the next status of a node that sends heartbeats again. The node is ready once it has sent them for long
+     * enough, and its client has reported on the allocations that count there. Until then its allocations keep running,
+     * but it gets no new allocations.
      */
     private void bringBack(NodeLease lease, long nowMs) {
         boolean isUsed = view != null && view.liveCountOn(lease.ordinal) > 0;
@@ -361,7 +363,10 @@ public final class HeartbeatMonitor {
         return isGone ? NodeLease.NEVER : Math.min(endMs(lease), lease.returnMs);
     }
 
-    /** When silence has a consequence. Nodes that were registered since the last heartbeat may have made it later. */
+    /**
+     * The time at which the node's silence has a consequence. The interval may have grown with nodes that were
+     * registered since the last heartbeat.
+     */
     private long endMs(NodeLease lease) {
         long allowedMs = Math.max(lease.ttlMs, lease.hasSession ? sessionTtlMs : ttlMs);
         return Math.max(lease.heardMs + allowedMs + config.graceMs(), lease.heldUntilMs);
@@ -388,7 +393,10 @@ public final class HeartbeatMonitor {
         }
     }
 
-    /** Many nodes fell silent together: each goes down at another time, and those of one interval in one entry. */
+    /**
+     * Holds a node that fell silent together with many others. Their deadlines are spread out, and rounded so that the
+     * nodes of one interval go down in one entry.
+     */
     private void hold(NodeLease lease, long nowMs) {
         long intervalMs = config.intervalMs();
         long untilMs = nowMs + config.holdMs() + spread(config.holdMaxMs() - config.holdMs() - intervalMs);
@@ -399,7 +407,7 @@ public final class HeartbeatMonitor {
         }
     }
 
-    /** A time from 0 to {@code rangeMs}, another one with each call. */
+    /** A time from 0 to {@code rangeMs} that differs with each call. */
     private long spread(long rangeMs) {
         spreadCount++;
         return Math.multiplyHigh(rangeMs << 1, (spreadCount * GOLDEN) >>> 1);

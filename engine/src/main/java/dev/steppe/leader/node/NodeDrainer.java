@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Everything it needs is in the state, so that a new leader goes on where the last one stopped.
  */
 public final class NodeDrainer {
-    /** Allocations, or nodes, in one proposal. */
+    /** The most allocations, or nodes, in one proposal. */
     private static final int ROWS_MAX = 256;
     /** Changes within this time are handled together. */
     private static final long PAUSE_MS = 1_000;
@@ -138,7 +138,10 @@ public final class NodeDrainer {
         hasNewDrain = true;
     }
 
-    /** Reads all allocations, as no index has the stopped ones of a node: once for all drains that began in a pause. */
+    /**
+     * Finds the stopped allocations on draining nodes. No index has them, so this reads all allocations, once for all
+     * drains that began during a pause between rounds.
+     */
     private void findEnding(StateView newView) {
         hasNewDrain = false;
         ending.clear();
@@ -150,7 +153,10 @@ public final class NodeDrainer {
         }
     }
 
-    /** A worker with a session never starts an allocation that was stopped before its claim, so no drain awaits it. */
+    /**
+     * Notes a stopped allocation that a drain awaits. A worker with a session never starts an allocation that was
+     * stopped before its claim, so no drain awaits that allocation.
+     */
     private void follow(AllocationCursor row, StateView newView) {
         if (isEnding(row.status())
                 && draining.contains(row.nodeId())

@@ -16,7 +16,7 @@ final class NodeLease {
     long ttlMs;
     /** Whether a worker serves the node. Such a worker stops its tasks when its own lease ends. */
     boolean hasSession;
-    /** Silence has no consequence before this time; 0 = none but the grace. */
+    /** The node's silence has no consequence before this time; 0 if only the grace applies. */
     long heldUntilMs;
     /** Since when a node that is not ready is heard of again; {@link #NEVER} = it is silent, or ready. */
     long backMs = NEVER;
@@ -26,7 +26,7 @@ final class NodeLease {
     long declaredMs = NEVER;
     /** Whether the client has reported on its allocations since the node was last lost. */
     boolean hasReported;
-    /** How often it was lost of late, and when last. */
+    /** How often the node was lost recently; {@link #lostMs} is the time of the last loss. */
     int lossCount;
 
     long lostMs;
@@ -39,18 +39,18 @@ final class NodeLease {
         this.ttlMs = ttlMs;
     }
 
-    /** Whether it is to go down when it falls silent. */
+    /** Whether the node goes down if it falls silent. */
     boolean isCounted() {
         return status == NodeStatus.READY || status == NodeStatus.INITIALIZING;
     }
 
-    /** It is not on its way back. */
+    /** Notes that the node is silent, and no longer returning. */
     void silent() {
         backMs = NEVER;
         returnMs = NEVER;
     }
 
-    /** Adds a loss; of the earlier ones half are forgotten after each {@code forgivingMs}. */
+    /** Counts a loss. The count of earlier losses is halved for each {@code forgivingMs} since the last of them. */
     void lost(long nowMs, long forgivingMs) {
         long halvings = Math.min((nowMs - lostMs) / forgivingMs, Integer.SIZE - 1);
         lossCount = (lossCount >> halvings) + 1;

@@ -15,10 +15,12 @@ import java.util.List;
  * request. Owned by the leader agent.
  */
 public final class SentJobs {
-    /** Of the jobs in one response, by their heap. One link may carry the responses for thousands of nodes. */
+    /**
+     * The limit on the heap size of the jobs in one response. One link may carry the responses for thousands of nodes.
+     */
     public static final long RESPONSE_MAX_BYTES = 128 << 10;
 
-    /** A ring. */
+    /** A ring buffer of the hashes of the jobs that were sent last. */
     private final long[] hashes = new long[JobCache.JOB_COUNT];
 
     private long sentCount;

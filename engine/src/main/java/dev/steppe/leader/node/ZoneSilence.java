@@ -4,27 +4,27 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Tells the loss of single nodes from the silence of a large part of a zone (a datacenter), which is more often a fault
- * of the network than of the nodes. It compares the nodes that are late with those heard lately, so that the response
- * does not depend on how far apart heartbeats are. Owned by {@link HeartbeatMonitor}.
+ * Distinguishes the loss of single nodes from the silence of a large part of a zone (a datacenter), which is more often
+ * a fault of the network than of the nodes. It compares the nodes that are late with those heard lately, so that the
+ * response does not depend on how far apart heartbeats are. Owned by {@link HeartbeatMonitor}.
  */
 final class ZoneSilence {
     /** Fewer nodes are never a large part. */
     private static final int MANY = 10;
-    /** A large part is one in so many. */
+    /** A large part is at least one node in this many. */
     private static final int PART = 10;
 
     private final TreeMap<String, Zone> zones = new TreeMap<>();
-    /** All zones: each may be too small to tell, or have lost too few. */
+    /** All zones together: each alone may be too small to judge, or have lost too few nodes. */
     private final Zone region = new Zone("");
 
     /** The nodes of one datacenter. */
     static final class Zone {
         final String name;
         private int nodeCount;
-        /** Expected and not heard, or held. */
+        /** The number of nodes whose heartbeat is overdue, including the held nodes. */
         int lateCount;
-        /** Heard within the time that a heartbeat may be late. */
+        /** The number of nodes whose last heartbeat is no older than the grace. */
         int heardCount;
         /** After a large part was silent, the zone is not trusted before this time. */
         private long distrustedUntilMs;
@@ -54,7 +54,7 @@ final class ZoneSilence {
         return zone;
     }
 
-    /** A node is no longer there. */
+    /** Notes that a node has left the zone. */
     void leave(Zone zone) {
         zone.nodeCount--;
         if (zone.nodeCount == 0) {
@@ -67,7 +67,7 @@ final class ZoneSilence {
         region.distrustedUntilMs = 0;
     }
 
-    /** Counts the nodes of each zone anew; a look at each node. */
+    /** Recounts the late and the recently heard nodes of each zone. Reads every node. */
     void count(List<NodeLease> leases, long nowMs, long ttlMs, HeartbeatConfig config) {
         zones.values().forEach(Zone::clear);
         for (NodeLease lease : leases) {

@@ -65,7 +65,7 @@ public final class CollectionPolicy {
     /** Allocations that have claimed a host volume; null until first needed. Look-up only, never iterated. */
     private @Nullable Set<AllocationId> claiming;
 
-    private @Nullable Set<JobKey> awaited; // the same
+    private @Nullable Set<JobKey> awaited; // null until first needed; look-up only, never iterated
 
     /** Rules for {@code state} at log time {@code nowMs}. */
     public CollectionPolicy(StateReads state, Cutoffs cutoffs, long nowMs) {
@@ -74,7 +74,7 @@ public final class CollectionPolicy {
         this.nowMs = nowMs;
     }
 
-    /** The decision to collect those of the {@code named} rows that may go in {@code view}. */
+    /** The command that collects those of the {@code named} rows which are collectable in {@code view}. */
     public static Command.Collect decided(Command.Collect named, StateReads view, long viewIndex, long nowMs) {
         CollectionPolicy policy = new CollectionPolicy(view, named.cutoffs(), nowMs);
         return new Command.Collect(
@@ -98,14 +98,18 @@ public final class CollectionPolicy {
         return chosen;
     }
 
-    /** False if the allocation is neither {@linkplain #isCollectable(Allocation) collectable} nor ended in silence. */
+    /**
+     * A cheap first test: false if the allocation is neither {@linkplain #isCollectable(Allocation) collectable} nor
+     * has ended in silence.
+     */
     boolean mayBeDue(AllocationCursor row) {
         return row.isShuttingDown()
                 || (row.isTerminal() && row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex()));
     }
 
     /**
-     * False if the evaluation is not {@linkplain #isCollectable(Evaluation) collectable}, as most of a pass are not.
+     * A cheap first test: false if the evaluation is not {@linkplain #isCollectable(Evaluation) collectable}, which
+     * holds for most evaluations of a pass.
      */
     boolean mayBeDue(EvaluationView row) {
         return row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex());
@@ -121,7 +125,10 @@ public final class CollectionPolicy {
         return isCollectable(row, null);
     }
 
-    /** The same for an evaluation, if all allocations of the job go too. */
+    /**
+     * Whether the evaluation may be collected as soon as its job is, provided that all allocations of the job are
+     * collected too.
+     */
     boolean goesWithItsJob(Evaluation row) {
         return row.status().isTerminal() && row.modifyIndex() <= cutoffs.evaluationIndex();
     }
@@ -164,7 +171,10 @@ public final class CollectionPolicy {
         return !summary.isLastHolder(row) && (runsToCompletion || !summary.isLastOfVersion(row));
     }
 
-    /** Whether it has failed and still counts for the group of a service, which would lack an allocation without it. */
+    /**
+     * Whether the allocation has failed and still counts for the group of a service, which would be one short without
+     * it.
+     */
     private boolean isCountedFailure(Allocation row) {
         JobVersion job = state.job(row.slot().job());
         return job != null
@@ -175,7 +185,10 @@ public final class CollectionPolicy {
                 && row.history().next() == null;
     }
 
-    /** Whether it delays its replacement until an open follow-up, for example because its client may still run it. */
+    /**
+     * Whether the allocation's replacement waits for an open follow-up, for example because its client may still run
+     * it.
+     */
     private boolean awaitsFollowUp(Allocation row) {
         History history = row.history();
         Evaluation followUp = history.next() != null || history.followUpEvalId() == 0
@@ -185,8 +198,8 @@ public final class CollectionPolicy {
     }
 
     /**
-     * Whether it has left by a drain or a move, and its successor is live but not healthy. Only this row shows that the
-     * successor counts against the job's budget for disruption.
+     * Whether the allocation has left by a drain or a move, and its successor is live but not healthy. Only this row
+     * shows that the successor counts against the job's budget for disruption.
      */
     private boolean hasUnsettledSuccessor(Allocation row) {
         AllocationId nextId = row.history().next();
@@ -198,8 +211,8 @@ public final class CollectionPolicy {
     }
 
     /**
-     * Whether it still has to be replaced: no node was found for its replacement, or an operator or drain requested
-     * one.
+     * Whether the allocation still has to be replaced: no node was found for its replacement, or an operator or drain
+     * requested a replacement.
      */
     private static boolean awaitsReplacement(Allocation row) {
         History history = row.history();
@@ -239,7 +252,10 @@ public final class CollectionPolicy {
         return runs.computeIfAbsent(job.key(), _ -> BatchRun.of(state, job));
     }
 
-    /** Whether a service will not reschedule it: it did not fail, was already replaced, or has no attempts left. */
+    /**
+     * Whether a service will not reschedule the allocation: it did not fail, was already replaced, or has no attempts
+     * left.
+     */
     private boolean isNeverRescheduled(Allocation row, TaskGroup group) {
         History history = row.history();
         if (row.isServerTerminal() || row.status().client() != ClientStatus.FAILED || history.next() != null) {
@@ -256,7 +272,7 @@ public final class CollectionPolicy {
     }
 
     /**
-     * Whether it still counts as a canary of the current version although it has ended
+     * Whether the allocation still counts as a canary of the current version although it has ended
      * ({@code engine/docs/jobs/deployments.md#canaries}).
      */
     private boolean isCountedCanary(Allocation row, JobVersion job) {
@@ -304,7 +320,7 @@ public final class CollectionPolicy {
     public boolean isCollectable(Evaluation row) {
         if (!row.status().isTerminal()
                 || row.modifyIndex() > Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex())) {
-            return false; // Most rows of a pass, whose jobs are not read.
+            return false; // Most rows of a pass end here, without a read of their job.
         }
         JobVersion job = state.job(row.job());
         boolean runsToCompletion = job != null && job.spec().type().runsToCompletion();
@@ -313,7 +329,9 @@ public final class CollectionPolicy {
                 && (job == null || !isLatestRequest(row, job));
     }
 
-    /** Whether it records that an operator asked a system job to replace what has crashed or was stopped. */
+    /**
+     * Whether the evaluation records that an operator asked a system job to replace what has crashed or was stopped.
+     */
     private boolean isLatestRequest(Evaluation row, JobVersion job) {
         return job.spec().type() == JobType.SYSTEM
                 && !job.stopped()
@@ -389,7 +407,7 @@ public final class CollectionPolicy {
         return false;
     }
 
-    /** A job that is gone would count as failed for the jobs behind it. */
+    /** Whether other jobs still await this job. Once collected, it would count as failed for them. */
     private boolean isAwaited(JobVersion job) {
         if (state.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
             return state.hasGates()

@@ -1,8 +1,8 @@
 package dev.steppe.leader.retention;
 
-/** The room that early collection is about to free, for those who admit commands. Owned by the leader agent. */
+/** The room that early collection is about to free, as admission sees it. Owned by the leader agent. */
 public interface ComingRoom {
-    /** For a retention that keeps all rows. */
+    /** No room, for a retention that keeps all rows. */
     ComingRoom NONE = new ComingRoom() {
         @Override
         public long endedBytes() {
@@ -21,7 +21,10 @@ public interface ComingRoom {
     /** An upper estimate of the history that this leader has seen end, and that no early pass has reached yet. */
     long endedBytes();
 
-    /** The same with the rows that it has taken over and not examined yet, any of which may be history. */
+    /**
+     * {@link #endedBytes} plus the rows that this leader has taken over and not examined yet, any of which may be
+     * history.
+     */
     long possibleBytes();
 
     /** A request waits for this room, so passes go on even if the state is below their mark. */

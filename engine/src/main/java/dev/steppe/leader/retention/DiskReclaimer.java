@@ -6,7 +6,7 @@ package dev.steppe.leader.retention;
  * it takes two, and the leader writes an entry between them. Owned by the leader agent of every server.
  */
 public final class DiskReclaimer {
-    /** Less is not worth a snapshot. */
+    /** A smaller shrinkage is not worth a snapshot. */
     static final long SHRINK_MIN_BYTES = 8 << 20;
     /** How long the state must have stopped shrinking, and the pause between the further steps. */
     static final long PAUSE_MS = 5_000;

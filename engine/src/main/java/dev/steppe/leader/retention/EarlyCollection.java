@@ -8,25 +8,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the {@link GarbageCollector} removes ended rows before their retention is over, and up to which entry.
- * Near the budget, each pass takes the oldest third of the remaining history, until the state is small enough. After a
- * purge in a large state, a pass takes the rows that purged jobs have left. Owned by the collector. Time is log time.
+ * Near the budget, each pass collects the oldest third of the remaining history, until the state is small enough. After
+ * a purge in a large state, a pass collects the rows that purged jobs have left. Owned by the collector. Time is log
+ * time.
  *
- * <p>A pass reads all rows, so after one that has taken all history the collector rests. The rest ends early when so
- * much history has become old enough that it pays for the next pass, as it does all the time at full speed.
+ * <p>A pass reads all rows, so after a pass that has collected all history the collector rests. The rest ends early
+ * when so much history has become old enough that it pays for the next pass, as it does all the time at full speed.
  *
  * <p>A state that is found full has not grown under this budget: it comes from an upgrade, a smaller heap or a restore.
  * Its rows keep their retention, so that the operator can choose between a larger heap and deleting them.
  */
 final class EarlyCollection implements ComingRoom {
-    /** Rows stay so long in any case: a client that has submitted a job is about to read its evaluation. */
+    /** The minimum age of a collected row: a client that has submitted a job is about to read its evaluation. */
     static final long AGE_MIN_MS = 2_000;
-    /** By then the tasks of a purged job have mostly ended. */
+    /** The delay between a purge and its pass. By then the tasks of the purged job have mostly ended. */
     static final long PURGE_DELAY_MS = 10_000;
-    /** Passes that find all history gone take at most this part of the leader's time. */
+    /**
+     * After a pass that has reached all history, the collector rests this many times as long as the pass took. That
+     * bounds its share of the leader's time.
+     */
     private static final int REST_FACTOR = 4;
-    /** No rest lasts while this part of the state is history that is old enough. */
+    /** A rest ends once the history that is old enough exceeds the size of the state divided by this number. */
     private static final int WORTHWHILE_SHARE = 8;
-    /** By so much a row may be older than {@link #AGE_MIN_MS} before it counts as old enough. */
+    /** How much older than {@link #AGE_MIN_MS} a row may be before it counts as old enough. */
     private static final long AGE_STEP_MS = 250;
 
     private final LongSupplier budgetBytes;
@@ -35,7 +39,7 @@ final class EarlyCollection implements ComingRoom {
     private final ArrayDeque<Point> aging = new ArrayDeque<>();
     /** An entry that is at least {@link #AGE_MIN_MS} old. */
     private Point aged = Point.NONE;
-    /** The entry up to which the current or last pass takes all history; null if it takes only a part. */
+    /** The entry up to which the current or last pass collects all history; null if it collects only a part. */
     private @Nullable Point reaching;
     /** The history that had ended by the last entry that a pass has reached, as {@link #meter} counts it. */
     private long takenBytes;
@@ -92,7 +96,7 @@ final class EarlyCollection implements ComingRoom {
         purgeDueMs = Long.MAX_VALUE;
     }
 
-    /** Returns how many allocations and runs have ended since the view before, as far as the journal tells. */
+    /** Returns how many allocations and runs have ended since the previous view, according to the journal. */
     int onView(StateView view) {
         if (view.index() <= seenIndex) {
             return 0;

@@ -19,7 +19,9 @@ import java.util.Set;
 final class FinishedJobs {
     private final Set<JobKey> needed = new HashSet<>(); // look-up only, never iterated
 
-    /** {@code versions}: those of one job, newest first. */
+    /**
+     * Notes the jobs that an unfinished job depends on. {@code versions} are the versions of that job, newest first.
+     */
     void noteDependencies(StateView view, List<JobVersion> versions) {
         for (JobVersion version : versions) {
             List<String> ids = Dependency.allOf(version.spec());

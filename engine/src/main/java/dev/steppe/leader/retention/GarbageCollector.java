@@ -44,26 +44,30 @@ import org.jspecify.annotations.Nullable;
  * one bounded command at a time and waits until a view shows it, so that a long backlog never fills the log. A new
  * leader starts an unfinished pass again: collected rows are gone, and a pass has no other state.
  *
- * <p>That pace is too slow for a busy leader, whose duty cycles and commits each admit thousands of jobs. So all that
- * ends during a pass gives it credit, for which it scans further rows and has several commands in flight. A finished
- * job is read up to five times in a pass, and an early pass takes a third of the history: 15 looks for each job that it
- * frees. The two ends of a job with one task earn 64, so collection is at least four times as fast as admission.
+ * <p>That pace is too slow for a busy leader, whose duty cycles and commits each admit thousands of jobs. So every
+ * allocation or run that ends during a pass gives the pass credit, for which it scans further rows and has several
+ * commands in flight. A finished job is read up to five times in a pass, and an early pass collects a third of the
+ * history: 15 reads for each job that it frees. The two ends of a job with one task earn 64, so collection is at least
+ * four times as fast as admission.
  */
 public final class GarbageCollector {
     /** Rows scanned in one step. A duty cycle without credit makes one step. */
     static final int LOOKS_MAX_COUNT = 512;
-    /** Rows of one command. */
+    /** The most rows in one command. */
     static final int BATCH_MAX_COUNT = 1_024;
     /** The allocations and evaluations that may go in the entry of their job. */
     private static final int ROWS_WITH_JOB_MAX_COUNT = 16;
     /** The credit for an allocation or a run that has ended. */
     static final int LOOKS_PER_END = 32;
-    /** Steps of one duty cycle, and commands in flight, while there is credit. */
+    /** The most steps in one duty cycle, and the most commands in flight, while there is credit. */
     static final int STEPS_MAX_COUNT = 32;
-    /** The pause after a command that the log has not taken. */
+    /** The pause after a command that the log has not accepted. */
     private static final long LOSS_PAUSE_MS = 5_000;
 
-    /** An agent that restores a snapshot sends each chunk as soon as the one before is committed. */
+    /**
+     * An upload of a snapshot that pauses for longer is abandoned: a restoring agent sends each chunk as soon as the
+     * previous chunk is committed.
+     */
     private static final long UPLOAD_PAUSE_MAX_MS = 240_000;
 
     private static final Cutoffs NOTHING = new Cutoffs(0, 0, 0, 0, 0);
@@ -77,11 +81,11 @@ public final class GarbageCollector {
     private Cutoffs cutoffs = NOTHING;
     /** Outcomes count as old in the current pass if their runs ended with this entry or before. */
     private long outcomeCutoffIndex;
-    /** How far early passes have taken outcomes in this leadership. */
+    /** The index up to which early passes of this leadership have collected outcomes. */
     private long earlyOutcomeIndex;
-    /** Null unless the current pass is early. */
+    /** The current pass if it is early; otherwise null. */
     private EarlyCollection.@Nullable Pass earlyPass;
-    /** Null unless the current pass is early and collects jobs. */
+    /** The finished jobs, if the current pass is early and collects jobs; otherwise null. */
     private @Nullable FinishedJobs finished;
     /** When the next pass by retention is due. */
     private long regularMs = Long.MAX_VALUE;
@@ -122,7 +126,7 @@ public final class GarbageCollector {
     /** The rows that the next command names. */
     private static final class Batch {
         private final List<AllocationId> allocations = new ArrayList<>();
-        /** Those of the allocations that have ended in silence. */
+        /** The subset of the allocations that have ended in silence. */
         private final List<AllocationId> silent = new ArrayList<>();
 
         private final List<Long> evaluations = new ArrayList<>();
@@ -301,7 +305,10 @@ public final class GarbageCollector {
         return stage != Stage.RESTING && creditCount >= LOOKS_MAX_COUNT;
     }
 
-    /** The next table is scanned only on a view without the collected rows, which may have kept its rows. */
+    /**
+     * Whether the pass must wait for its commands, or for the pause after a lost command. The next table is scanned
+     * only on a view without the collected rows, which may have kept rows of that table from collection.
+     */
     private boolean isWaiting(StateView current, long nowMs) {
         return nowMs < pausedUntilMs
                 || ((hasCredit() && !isTableDone) ? openCount >= STEPS_MAX_COUNT : !isAllShown(current));
@@ -330,7 +337,7 @@ public final class GarbageCollector {
         nextMs = nowMs;
     }
 
-    /** Every command records the time of its entry. */
+    /** Proposes the batch. Every such command also records the time of its entry. */
     private void proposeBatch(StateView current, Consumer<Command> proposals) {
         Command.Collect command = new Command.Collect(
                 cutoffs, batch.jobs, batch.allocations, batch.evaluations, batch.deployments, batch.nodes);
@@ -454,7 +461,7 @@ public final class GarbageCollector {
 
     /**
      * The key after which the scan goes on. Outcomes and dependencies grow with all jobs of three days, so a pass skips
-     * those of which it would remove none.
+     * either table if it would remove none of its rows.
      */
     private String skipping(String key) {
         boolean takesOutcomes = outcomeCutoffIndex > 0 && (earlyPass == null || !earlyPass.isOfPurgedJobs());
@@ -554,19 +561,22 @@ public final class GarbageCollector {
         evaluations.forEach(row -> batch.evaluations.add(row.id()));
     }
 
-    /** The keys of dependencies, which may be many and which apply removes, are not parsed. */
+    /** Whether the row's owner is gone. Skips the keys of dependencies, which may be many and which apply removes. */
     private static boolean isOrphan(StateView current, KeyValue row) {
         return !row.key().startsWith(DependencyRows.TABLE.prefix()) && AllTables.isOrphan(current, row);
     }
 
-    /** Whether it is a step of a pipeline, and has ended without success within the retention of outcomes. */
+    /** Whether the job is a step of a pipeline, and has ended without success within the retention of outcomes. */
     private boolean mayBeResumed(JobVersion job, StateView current) {
         KeyValue row =
                 DependencyRows.isInPipeline(current, job.key()) ? RunOutcomes.row(current, job.key(), job) : null;
         return row != null && row.modifyIndex() > outcomeCutoffIndex && !RunOutcomes.isSuccess(row);
     }
 
-    /** Resuming a stopped job must not repeat the work that has succeeded, so that work goes with the job. */
+    /**
+     * Whether the allocation records successful work of a stopped job. Resuming must not repeat that work, so the row
+     * is collected only with the job.
+     */
     private boolean isKeptForResuming(Allocation row, StateView current) {
         JobVersion job = row.hasSucceeded() ? current.job(row.slot().job()) : null;
         if (job == null
@@ -579,7 +589,7 @@ public final class GarbageCollector {
         return end == null || !RunOutcomes.isSuccess(end);
     }
 
-    /** Whether an early pass leaves a row of the job. Those of a stopped batch job record which work is done. */
+    /** Whether an early pass keeps a row of the job. The rows of a stopped batch job record which work is done. */
     private boolean isSpared(JobKey key, long modifyIndex, StateView current) {
         if (earlyPass == null) {
             return false;

@@ -13,15 +13,15 @@ public record Growth(long bytes, Limit limit) {
 
     /** The marks of the budget, from the lowest on ({@code engine/docs/operate/memory.md}). */
     public enum Limit {
-        /** More work than before. */
+        /** The mark for commands that add work. */
         NEW_WORK,
-        /** A change to work that is running, or to a setting. */
+        /** The mark for a change to running work, or to a setting. */
         CHANGE,
-        /** What running work or its operator needs, but can do without for a while. */
+        /** The mark for commands that running work or its operator needs, but can do without for a while. */
         UPKEEP,
-        /** What is refused only since the heap would run out next. */
+        /** The mark for commands that are refused only because the heap would run out next. */
         LAST,
-        /** A report, which {@link ReportTrimmer} has fitted into the state. */
+        /** No mark: for a report, which {@link ReportTrimmer} has fitted into the state. */
         NEVER_REFUSED;
 
         /** The largest size of the state after such a command. */
@@ -36,12 +36,12 @@ public record Growth(long bytes, Limit limit) {
         }
     }
 
-    /** A command that frees room, or adds nothing, passes every limit. */
+    /** A growth of {@code bytes}. A command that frees room, or adds nothing, passes every limit. */
     static Growth of(long bytes, Limit limit) {
         return bytes > 0 ? new Growth(bytes, limit) : NONE;
     }
 
-    /** Both in one command, which has the lower of the limits. */
+    /** The sum of two growths in one command, which gets the lower of their limits. */
     Growth plus(Growth other) {
         return other.bytes == 0
                 ? this

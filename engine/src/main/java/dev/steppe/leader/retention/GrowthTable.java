@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /**
- * States for each type of command what it adds to the state, or why the budget need not ask. There is no default: the
- * leader proposes no request whose command lacks a row, and {@code CommandGrowthTest} finds that. Immutable, any
+ * States for each type of command what it adds to the state, or why the budget need not check it. There is no default:
+ * the leader proposes no request whose command lacks a row, and {@code CommandGrowthTest} finds that. Immutable, any
  * thread.
  */
 public final class GrowthTable {
-    /** The row of a move, without its text. */
+    /** The size of a move's row, without its text. */
     private static final int MOVE_BYTES = 256;
 
     private static final Map<Class<?>, BiFunction<Command, StateView, Growth>> ROWS = new HashMap<>(); // look-up only

@@ -15,12 +15,12 @@ import dev.steppe.state.table.RowSize;
 import java.util.List;
 
 /**
- * Measures how much history the journals have brought: the rows that have ended, and that an early pass will take once
- * they are old enough. The bytes are an upper estimate. Too many only let a request wait for a pass before it is
- * refused, whereas too few would refuse a request that is about to fit. Owned by the collector.
+ * Measures how much history the journals have brought: the rows that have ended, and that an early pass will collect
+ * once they are old enough. The bytes are an upper estimate. An overestimate only lets a request wait for a pass before
+ * it is refused, whereas an underestimate would refuse a request that is about to fit. Owned by the collector.
  */
 final class HistoryMeter {
-    /** An allocation with a shape of its own. */
+    /** The size of an allocation that has a shape of its own. */
     private static final int ALLOCATION_BYTES = 4 * RowSize.ALLOCATION_BYTES;
 
     private long endedBytes;
@@ -56,7 +56,10 @@ final class HistoryMeter {
         return endCount;
     }
 
-    /** A job that has not succeeded keeps its retention, and so does its outcome. A task does not. */
+    /**
+     * The history that the end of a run adds. A job that has not succeeded keeps its retention, and so does its
+     * outcome; a task with a handler counts however it has ended.
+     */
     private long bytesOfRun(KeyValue outcome, StateView view) {
         JobKey key = KeyCodec.jobOf(
                 outcome.key().substring(RunOutcomes.TABLE.prefix().length()));

@@ -20,7 +20,7 @@ import java.util.List;
 
 /** Estimates what versions and children of jobs add to the state, with the allocations that they request. */
 public final class JobGrowth {
-    /** The rows that come with a version or a child. */
+    /** The size of the rows that come with a version or a child. */
     static final int ROWS_BYTES = 512;
 
     private JobGrowth() {}
@@ -47,8 +47,9 @@ public final class JobGrowth {
     }
 
     /**
-     * A version that the state has, also with lower counts, is a revert, a start or a step down, and passes beyond the
-     * budget. Any other is new work, unless it updates a job that is not stopped and requests no more allocations.
+     * The growth by a submitted job. A version that the state already has, even with lower counts, is a revert, a start
+     * or a step down, and passes beyond the budget. Any other version is new work, unless it updates a job that is not
+     * stopped and requests no more allocations.
      */
     public static Growth of(Job job, Opaque source, StateView view) {
         JobVersion current = view.job(job.key());
@@ -62,7 +63,10 @@ public final class JobGrowth {
                 running == null || addedBytes > 0 ? Limit.NEW_WORK : Limit.CHANGE);
     }
 
-    /** The size of the state includes the allocations of the current version, even if that is stopped. */
+    /**
+     * The growth by a version that the state already has. The size of the state includes the allocations of the current
+     * version, even if the job is stopped.
+     */
     private static Growth ofKept(Job job, Opaque source, JobVersion current, StateView view) {
         Growth version = !current.stopped() && job.equals(current.spec())
                 ? ofEvaluation(view)
@@ -71,7 +75,10 @@ public final class JobGrowth {
         return version.plus(Growth.of(addedBytes, Limit.UPKEEP));
     }
 
-    /** A planner soon concludes an evaluation, which can then be collected. Without planners, they pile up. */
+    /**
+     * The growth by one evaluation. It counts only while planning is paused: otherwise a planner soon concludes the
+     * evaluation, which can then be collected.
+     */
     static Growth ofEvaluation(StateView view) {
         return view.config().pausesPlanning() ? new Growth(RowSize.QUEUED_BYTES, Limit.UPKEEP) : Growth.NONE;
     }

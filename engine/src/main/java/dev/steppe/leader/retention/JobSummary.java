@@ -23,7 +23,7 @@ final class JobSummary {
     private final boolean isOnEveryNode;
     private final boolean isOver;
 
-    /** Null until needed: most jobs are collected before their allocations. */
+    /** The youngest allocations; null until needed, since most jobs are collected before their allocations. */
     private @Nullable Youngest youngest;
 
     /** The youngest allocation of each name, and of the current version in each group. Look-up only. */

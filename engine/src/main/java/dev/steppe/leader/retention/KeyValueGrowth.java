@@ -44,7 +44,10 @@ final class KeyValueGrowth {
 
     private KeyValueGrowth() {}
 
-    /** A new variable is new work, unless it is being locked: running tasks elect their leader so. */
+    /**
+     * The growth by these writes. A new variable is new work, unless it is being locked, which is how running tasks
+     * elect their leader.
+     */
     static Growth of(List<Write> writes, StateView view) {
         long bytes = 0;
         Limit limit = Limit.NEVER_REFUSED;
@@ -76,7 +79,7 @@ final class KeyValueGrowth {
         };
     }
 
-    /** A client whose task states are refused goes on with its reports. */
+    /** The limit for a write of this key. Task states may be refused, since their client goes on with its reports. */
     private static Limit limitOf(String key) {
         if (key.startsWith(Tables.TASK_STATES.prefix())) {
             return Limit.UPKEEP;

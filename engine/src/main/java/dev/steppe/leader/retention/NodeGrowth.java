@@ -20,7 +20,7 @@ import java.util.Map;
  */
 final class NodeGrowth {
     private static final int SMALL_CHANGE_BYTES = 1_024;
-    /** Keeps small changes from adding up without end. */
+    /** Only a node up to this size may always make a small change, so that such changes cannot add up without end. */
     private static final int SMALL_NODE_BYTES = 64 << 10;
 
     private NodeGrowth() {}
@@ -57,7 +57,7 @@ final class NodeGrowth {
         return bytes;
     }
 
-    /** A drain without meta always passes. */
+    /** The growth by the meta of a drain. A drain without meta always passes. */
     static Growth ofDrainMeta(List<String> nodeIds, Map<String, String> meta) {
         return Growth.of(nodeIds.size() * HeapSize.of(meta), Limit.UPKEEP);
     }

@@ -5,7 +5,10 @@ package dev.steppe.leader.retention;
  * jobs, so a snapshot is also due after a number of written rows. Owned by the leader agent of every server.
  */
 public final class ReplayLimiter {
-    /** About the whole lives of 150,000 jobs of one allocation. */
+    /**
+     * The fewest written rows that cause a snapshot: about what 150,000 jobs of one allocation write from submission to
+     * collection.
+     */
     static final long ROWS_MIN = 2_000_000;
     /** A larger state waits longer, so that snapshots take a bounded share of the work. Growth alone causes none. */
     static final long STATE_BYTES_PER_ROW = 16;

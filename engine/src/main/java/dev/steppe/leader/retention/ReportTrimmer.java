@@ -21,14 +21,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * ({@code engine/docs/operate/memory.md#reports}). Owned by the leader agent.
  *
  * <p>A text is kept whole, cut, or dropped, whichever has room first. With a budget of 80 MiB, whole messages may take
- * 20 MiB while the state is below 70, and cut ones fill that up to 40 MiB while it is below 80. The shares keep the
- * failures of one job from taking the room of all others. Task states also say which services run, so cut ones are kept
- * up to a state of 100 MiB. A text that is no longer than the stored one always passes.
+ * 20 MiB while the state is below 70, and cut messages fill that up to 40 MiB while it is below 80. The shares keep the
+ * failures of one job from taking the room of all others. Task states also record which services run, so cut task
+ * states are kept up to a state of 100 MiB. A text that is no longer than the stored one always passes.
  *
  * <p>A result cannot be cut. It is kept up to the same 100 MiB, and beyond that its success becomes a failed attempt.
  */
 public final class ReportTrimmer {
-    /** What a message takes beside its text, as a field or as a key-value row. */
+    /** The size of a message besides its text, as a field or as a key-value row. */
     private static final int MESSAGE_BYTES = 128;
 
     private final AtomicLong trimCount = new AtomicLong();
@@ -38,7 +38,7 @@ public final class ReportTrimmer {
         return trimCount.get();
     }
 
-    /** At most what a {@link Command.Report} or {@link Command.SyncSession} adds. */
+    /** An upper bound of what a {@link Command.Report} or {@link Command.SyncSession} adds. */
     static Growth growthOf(Command command) {
         return Growth.of(bytesOf(command), Limit.NEVER_REFUSED);
     }
@@ -128,7 +128,10 @@ public final class ReportTrimmer {
             return new NodeReport(report.nodeId(), items);
         }
 
-        /** Its message is never dropped, since nothing else would tell why work that has returned has failed. */
+        /**
+         * Turns a success whose result has no room into a failure. Its message is never dropped, since nothing else
+         * would explain why work that has returned has failed.
+         */
         private ReportItem withoutRoom(ReportItem success) {
             trimCount.incrementAndGet();
             return ReportItem.ended(success.id(), Allocation.Outcome.FAILED)

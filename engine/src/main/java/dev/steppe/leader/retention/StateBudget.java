@@ -27,7 +27,7 @@ public final class StateBudget {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final long PERIOD_MS = 250;
-    /** The part of the budget by which upkeep may enlarge a state that was found full. */
+    /** Upkeep may enlarge a state that was found full by the budget divided by this number. */
     private static final int FOUND_ROOM_SHARE = 64;
 
     private static final long FOUND_ROOM_MIN_BYTES = 512 << 10;
@@ -86,7 +86,7 @@ public final class StateBudget {
         foundShiftIndex = Math.max(foundShiftIndex, view.shift().index());
     }
 
-    /** Any thread. */
+    /** The size of the state, with the smallest budget among the servers. Any thread. */
     public StateUsage usage(StateView view) {
         return usage(view, ownBytes);
     }
@@ -105,7 +105,7 @@ public final class StateBudget {
         return smallest;
     }
 
-    /** A server of an earlier release has no row. */
+    /** The stored budget of a member; unlimited for a server of an earlier release, which has no row. */
     private static long storedBytes(StateView view, int memberId) {
         try {
             return Tables.STATE_BUDGETS.valueOr(view, memberId, UNLIMITED);
@@ -131,7 +131,7 @@ public final class StateBudget {
             return 0;
         }
         isRequesting = true;
-        // On condition, since the view of a server that replays its log may only lack the row so far.
+        // The write is conditional: if this server still replays its log, its view may merely not have the row yet.
         KeyValue seen = Tables.STATE_BUDGETS.stored(view, status.memberId());
         Command write = new Command.WriteKeyValues(
                 List.of(Tables.STATE_BUDGETS.put(status.memberId(), ownBytes, seen == null ? 0 : seen.modifyIndex())));
