@@ -39,12 +39,12 @@ public record ApplierConfig(int plansMax, int rowsMax, int bytesMax, int entries
         }
     }
 
-    /** Without a rule that makes nodes ineligible. */
+    /** A configuration without a rule that makes nodes ineligible. */
     public ApplierConfig(int plansMax, int rowsMax, int entriesMax) {
         this(plansMax, rowsMax, entriesMax, Closing.NEVER);
     }
 
-    /** Entries of any length. */
+    /** A configuration for entries of any length. */
     public ApplierConfig(int plansMax, int rowsMax, int entriesMax, Closing closing) {
         this(plansMax, rowsMax, Integer.MAX_VALUE, entriesMax, closing);
     }

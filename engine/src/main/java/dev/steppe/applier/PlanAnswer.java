@@ -19,6 +19,8 @@ public sealed interface PlanAnswer {
      */
     record Refused(long refreshIndex, String reason) implements PlanAnswer {}
 
-    /** The term ended, or the log did not take the entry: the plan may or may not be committed. The state shows it. */
+    /**
+     * The term ended, or the log did not accept the entry: the plan may or may not be committed. The state shows which.
+     */
     record Unknown() implements PlanAnswer {}
 }

@@ -49,7 +49,10 @@ public final class PlanApplier {
         changeTerm(newTerm, 0);
     }
 
-    /** The same; if the term is a new one, its sequence numbers begin above {@code sequenceBase}. */
+    /**
+     * Changes the term like {@link #changeTerm(long)}. If the term is new, its sequence numbers begin above
+     * {@code sequenceBase}.
+     */
     public void changeTerm(long newTerm, long sequenceBase) {
         if (newTerm < term) {
             throw Invariant.broken("the term went back: new, old", newTerm, term);
@@ -125,7 +128,7 @@ public final class PlanApplier {
         }
     }
 
-    /** The log did not take a proposed entry, or its outcome is unknown: it may still be applied later. */
+    /** The log did not accept a proposed entry, or its outcome is unknown: it may still be applied later. */
     public void dropped(Command.CommitPlans proposal) {
         PlanEntry entry = take(proposal);
         if (entry != null) {
@@ -191,7 +194,8 @@ public final class PlanApplier {
             nodeIds.add(plan.places().get(row).nodeId());
         }
         for (String nodeId : nodeIds) {
-            // Any other node takes no allocations already, and another eligibility would end its drain.
+            // A node that is not eligible gets no allocations anyway, and a change of its eligibility would end its
+            // drain.
             NodeRow node = view.node(nodeId);
             int refusalCount = node != null && node.eligibility() == NodeRow.Eligibility.ELIGIBLE
                     ? refusals.note(nodeId, view.logTimeMs())

@@ -36,7 +36,7 @@ public final class PlanCommitter {
         return commit(List.of(plan), log).get(0);
     }
 
-    /** The same for several plans, which are verified in order and share entries. Answers are in no fixed order. */
+    /** Commits several plans, which are verified in order and share entries. The verdicts are in no fixed order. */
     public List<PlanAnswer> commit(List<Plan> plans, Function<Command, CommandOutcome> log) {
         List<PlanAnswer> responses = new ArrayList<>(plans.size());
         for (Plan plan : plans) {

@@ -88,7 +88,7 @@ public interface ApplyTx {
     /** A successful outcome that names the evaluations of the entry. */
     CommandOutcome done();
 
-    /** The same with the indexes of a job whose specification the entry has not changed. */
+    /** Like {@link #done}, with the indexes of a job whose specification the entry has not changed. */
     CommandOutcome doneForJob(JobKey job);
 
     /** The hash of a specification, by which equal ones are recognized. */

@@ -59,7 +59,10 @@ public final class DeadlineQueue<K extends Comparable<K>> {
         return takeDue(nowMs, Integer.MAX_VALUE);
     }
 
-    /** The same for the earliest {@code limit} of them. */
+    /**
+     * Removes the earliest {@code limit} deadlines up to and including {@code nowMs}, and returns their keys in
+     * ascending order.
+     */
     public List<K> takeDue(long nowMs, int limit) {
         if (nowMs < nextMs) {
             return List.of();

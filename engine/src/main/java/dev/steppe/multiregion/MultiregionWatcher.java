@@ -132,7 +132,10 @@ final class MultiregionWatcher implements RolloutWatcher {
         settle(intents);
     }
 
-    /** The strategy is completed once, here, and reaches the other regions in their copies: so all of them agree. */
+    /**
+     * Begins a submission. Its strategy is completed once, here, and reaches the other regions in their copies, so all
+     * regions agree on it.
+     */
     private void submitted(Submitted submitted, RolloutOptions options) {
         Job whole;
         try {
@@ -216,7 +219,7 @@ final class MultiregionWatcher implements RolloutWatcher {
         intentOutbox.flush(intents);
     }
 
-    /** Now, if intents wait for the sink: they are offered again at the next call. */
+    /** The time of the next work; 0 if intents wait for the sink, so that they are offered again at the next call. */
     @Override
     public long nextDeadlineMs() {
         if (!intentOutbox.isEmpty()) {

@@ -50,7 +50,9 @@ final class OpenRollouts {
                 .orElse(null);
     }
 
-    /** That rollout of {@code job}, also if it is superseded; null unless it is open in this region. */
+    /**
+     * The rollout {@code rolloutId} of {@code job}, even if it is superseded; null unless it is open in this region.
+     */
     @Nullable
     RolloutMembership open(JobKey job, String rolloutId) {
         RolloutEvaluator rollout = byId.get(rolloutId);

@@ -50,13 +50,20 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
 
     private @Nullable RolloutMembership underWay;
     private @Nullable RolloutMembership named;
-    /** The rollout that is meant and read by its id, as another covers it; null if the newest parts are read. */
+    /**
+     * The rollout that the command means, if another rollout hides it and it is read by its id; null if the newest
+     * parts are read.
+     */
     private @Nullable RolloutMembership uncovered;
 
     private boolean isMoved;
     private boolean isOver;
 
-    /** @param federated all regions that this one knows */
+    /**
+     * Creates a command that has not begun.
+     *
+     * @param federated all regions that this region knows
+     */
     OperatorCommand(
             WatcherSettings settings,
             IntentOutbox intentOutbox,
@@ -117,7 +124,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         intentOutbox.request(this, id -> new RolloutIntent.Look(id, command.job(), rolloutId, federated));
     }
 
-    /** The rollout that is meant, if the newest parts of the regions do not show it whole; else null. */
+    /** The rollout that the command means, if the regions' newest parts do not show all of it; else null. */
     private @Nullable RolloutMembership coveredRollout() {
         Map<String, Seen> regions = seen.regions(command.job());
         Deployment deployment = regions == null ? null : RolloutReports.newest(regions);
@@ -153,9 +160,9 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     }
 
     /**
-     * Whether the highest number belongs to a rollout that does not supersede the one under way here: it ended before
-     * it began, was submitted on the other side of a partition, or is an earlier one with which a region has caught up.
-     * Operators must still be able to approve or abort.
+     * Whether the highest version number belongs to a rollout that does not supersede the rollout under way here. That
+     * other rollout has ended before it began, was submitted on the other side of a partition, or is an earlier rollout
+     * with which a region has caught up. Operators must still be able to approve or abort.
      */
     private boolean isOwnRolloutCovered() {
         Map<String, Seen> regions = seen.regions(command.job());
@@ -270,7 +277,10 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
                         id, region, verb, rollout.rolloutId(), command.job(), version, StatusReason.OPERATOR));
     }
 
-    /** What the command means for an open part, whose status is null if it is not known; null for nothing. */
+    /**
+     * The verb that the command means for an open part, whose status is null if it is not known; null if there is
+     * nothing to do.
+     */
     private @Nullable RolloutVerb verb(@Nullable DeploymentStatus status, ReleasedWait wait) {
         return switch (command.verb()) {
             case "hold" -> RolloutVerb.HOLD;

@@ -23,7 +23,11 @@ final class OtherRegions implements IntentOutbox.ResponseHandler {
     private long awaitedId;
     private long untilMs = Long.MAX_VALUE;
 
-    /** @param settled called with the log time when all have answered */
+    /**
+     * Creates the reader of these regions.
+     *
+     * @param settled called with the log time when all regions have answered
+     */
     OtherRegions(IntentOutbox intentOutbox, JobKey job, List<String> regions, LongConsumer settled) {
         this.intentOutbox = intentOutbox;
         this.job = job;
@@ -31,7 +35,7 @@ final class OtherRegions implements IntentOutbox.ResponseHandler {
         this.settled = settled;
     }
 
-    /** Reads all of them, anew. */
+    /** Reads all of these regions anew. */
     void look() {
         if (!regions.isEmpty()) {
             probe = new Probe();
@@ -39,7 +43,10 @@ final class OtherRegions implements IntentOutbox.ResponseHandler {
         }
     }
 
-    /** Whether a response is still awaited; from now on only for a moment. */
+    /**
+     * Whether a response is still awaited. The first call that finds it missing starts a grace period, after which the
+     * wait ends.
+     */
     boolean isAwaited(long nowMs) {
         if (awaitedId != 0 && untilMs == Long.MAX_VALUE) {
             untilMs = nowMs + GRACE_MS;
@@ -56,7 +63,7 @@ final class OtherRegions implements IntentOutbox.ResponseHandler {
         return untilMs;
     }
 
-    /** What those that answered said. */
+    /** The views of the regions that have answered. */
     Probe probe() {
         return probe;
     }

@@ -42,7 +42,7 @@ record RegionStatus(String region, boolean isRead, @Nullable Deployment deployme
         return deployment != null && deployment.status().isAwaitingOthers() && !deployment.isHealthy();
     }
 
-    /** Whether it uses one of the slots of max_parallel: it is running, or an operator has paused it. */
+    /** Whether the region uses one of the slots of max_parallel: it is running, or an operator has paused it. */
     boolean isRollingOut() {
         return is(DeploymentStatus.RUNNING) || is(DeploymentStatus.PAUSED);
     }
@@ -65,7 +65,7 @@ record RegionStatus(String region, boolean isRead, @Nullable Deployment deployme
         return deployment != null && deployment.status() != DeploymentStatus.PENDING;
     }
 
-    /** Whether the version was started there. One that failed before its turn has no deadlines yet. */
+    /** Whether the version was started there. A deployment that failed before its turn has no deadlines yet. */
     boolean hasRun() {
         return isRollingOut()
                 || isAtLeast(DeploymentStatus.BLOCKED)
@@ -95,7 +95,7 @@ record RegionStatus(String region, boolean isRead, @Nullable Deployment deployme
         return is(DeploymentStatus.CANCELLED) && !isDetached() ? reason() : StatusReason.NONE;
     }
 
-    /** Changes with every progress: a status or the number of healthy allocations. */
+    /** A digest that changes with every progress: of the status, or of the number of healthy allocations. */
     public long digest() {
         if (deployment == null) {
             return -1;

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 enum ReleasedWait {
     APPROVAL,
     REGIONS,
-    /** Whichever the region is in. */
+    /** Whichever of the two waits the region is in. */
     ANY;
 
     /**
-     * The wait that {@code command} means; null if it names an unknown one. A command that names none means the
-     * approval, if the strategy has one. It means the other regions only after a failure, which leaves the decision to
-     * an operator, and then not if it names both the rollout and a region that was to be approved.
+     * The wait that {@code command} ends; null if it names an unknown wait. A command that names no wait means the
+     * approval, if the strategy has one. After a failure that leaves the decision to an operator, it means the wait for
+     * the other regions instead, unless it names both the rollout and a region that was to be approved.
      */
     static @Nullable ReleasedWait of(Commanded command, RolloutStatus status) {
         return switch (command.arguments().getOrDefault("wait", "")) {
@@ -48,7 +48,7 @@ enum ReleasedWait {
         return isLeftToOperator && !namesApproval ? REGIONS : APPROVAL;
     }
 
-    /** What ends this wait in a region that has not ended; null if the region has not come so far. */
+    /** The verb that ends this wait in a region that has not ended; null if the region has not come so far. */
     @Nullable
     RolloutVerb verb(DeploymentStatus status) {
         if (status.isAwaitingOthers()) {

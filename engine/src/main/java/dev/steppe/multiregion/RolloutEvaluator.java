@@ -52,7 +52,9 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
     private long version;
 
     /**
-     * @param seen gets what every look shows
+     * Creates the evaluator of one rollout.
+     *
+     * @param seen receives the result of every look
      * @param inheritsSubmission whether an earlier leader of this region coordinated the submission
      */
     RolloutEvaluator(
@@ -116,7 +118,10 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         }
     }
 
-    /** Learns from another rollout of the job. One that was staged later and has begun anywhere supersedes this one. */
+    /**
+     * Learns from another rollout of the job. A rollout that was staged later and has begun anywhere supersedes this
+     * rollout.
+     */
     void learnFrom(RolloutEvaluator other) {
         boolean isSuperseded = other.own.id() > own.id() && other.memory.hasBegun();
         if (isSuperseded && (!memory.isSuperseded() || other.isDone)) {
@@ -219,7 +224,10 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         recordSupersession(status);
     }
 
-    /** The regions that show the newer rollout may not answer the next leader. Returns whether a write is needed. */
+    /**
+     * Records in the own log that this rollout is superseded, since the regions that show the newer rollout may not
+     * answer the next leader. Returns whether a write is needed.
+     */
     private boolean recordSupersession(RolloutStatus status) {
         boolean isNeeded = status.canRecordObservations() && !status.self().knowsOfSuccessor();
         if (isNeeded) {
@@ -264,9 +272,10 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
     }
 
     /**
-     * Decides whether a superseded region fails. It does not while a newer rollout that has deferred or dropped it is
-     * under way, and it does at once if the newer version was staged here. Otherwise that may still arrive: regions are
-     * not read at the same instant, and a region that was cut off gets it after its return.
+     * Decides whether a superseded region fails. It does not fail while a newer rollout that has deferred or dropped it
+     * is under way. It fails at once if the newer version was staged here. Otherwise the newer version may still
+     * arrive: regions are not read at the same instant, and a region that was cut off gets the version after its
+     * return.
      */
     private final class SuccessorProbe implements IntentOutbox.ResponseHandler {
         private final RolloutStatus status;
@@ -317,7 +326,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
                     .anyMatch(other -> other != null && !other.rolloutId().equals(rollout.rolloutId()));
         }
 
-        /** A version may have arrived since the pass has read this region. */
+        /** Whether a version is staged in this region. It may have arrived since the pass has read the region. */
         private boolean hasStagedVersion(Looked looked) {
             return looked.seen().stream()
                     .filter(region -> region.region().equals(rollout.region()))

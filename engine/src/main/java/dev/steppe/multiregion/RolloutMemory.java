@@ -17,6 +17,8 @@ final class RolloutMemory {
     private boolean isSuperseded;
 
     /**
+     * Creates an empty memory.
+     *
      * @param inheritsSubmission whether an earlier leader of this region coordinated the submission, so that nobody
      *     else completes what it began
      */
@@ -34,9 +36,9 @@ final class RolloutMemory {
     }
 
     /**
-     * The status by which this region decides. Once it has seen the rollout succeed without it, it takes the regions
-     * that do not answer for successful. A region that was lost since, even the one that it has seen, must not keep a
-     * version such as a revert from it.
+     * The status by which this region decides. Once the region has seen the rollout succeed without it, it treats the
+     * regions that do not answer as successful. A region that was lost since, even the region where it saw the success,
+     * must not keep a version such as a revert from this region.
      */
     RolloutStatus complete(RolloutStatus read) {
         successWithoutSelf = successWithoutSelf == null ? read.successWithoutSelf() : successWithoutSelf;
@@ -68,7 +70,7 @@ final class RolloutMemory {
         isSuperseded = true;
     }
 
-    /** Whether this region has failed those that its failure reaches. */
+    /** Whether this region has failed the regions that its failure reaches. */
     boolean hasFailedOthers() {
         return hasFailedOthers;
     }
@@ -77,7 +79,7 @@ final class RolloutMemory {
         hasFailedOthers = true;
     }
 
-    /** Those of {@code former} regions that have not yet answered that the job was stopped there. */
+    /** The {@code former} regions that have not yet confirmed that the job was stopped there. */
     List<String> undropped(List<String> former) {
         return former.stream().filter(region -> !dropped.contains(region)).toList();
     }

@@ -46,7 +46,9 @@ final class RolloutReports {
                 .orElse(null);
     }
 
-    /** Whether another region of its rollout has gone on without it; the numbers of the two cannot be compared. */
+    /**
+     * Whether another region of this region's rollout has gone on without it; their version numbers cannot be compared.
+     */
     private static boolean wasDeferred(Seen region, Map<String, Seen> seen) {
         RolloutMembership rollout = Objects.requireNonNull(membershipOf(region));
         for (String name : rollout.regions()) {
@@ -121,7 +123,7 @@ final class RolloutReports {
         RolloutStatus present = new RolloutStatus(rollout, withoutMissed(statuses, seen));
         List<RegionStatus> known = new ArrayList<>();
         for (int i = 0; i < statuses.size(); i++) {
-            // A region that has ended stays so. Of any other, an old view does not tell what it waits for.
+            // A region that has ended stays so. For any other region, an old view does not show what it waits for.
             known.add(
                     statuses.get(i).isTerminal()
                             ? statuses.get(i)
@@ -182,7 +184,10 @@ final class RolloutReports {
                 region, status, "", version, 0, 0, RolloutReport.NO_TIME, RolloutReport.NO_TIME, waitsFor, ageMs);
     }
 
-    /** All regions are read together, so a region whose view is older than the others did not respond last time. */
+    /**
+     * Marks the regions that missed the last look as unread. All regions are read together, so a region whose view is
+     * older than the others did not respond.
+     */
     private static List<RegionStatus> withoutMissed(List<RegionStatus> statuses, Map<String, Seen> seen) {
         return statuses.stream()
                 .map(status -> current(status.region(), seen) != null ? status : RegionStatus.unread(status.region()))
@@ -233,7 +238,7 @@ final class RolloutReports {
 
     /**
      * When the status changes by itself, in the log time of the region; {@code Long.MAX_VALUE} = never, or not known. A
-     * region stores deadlines also while they do not count, so this uses the conditions of those who enforce them.
+     * region stores deadlines also while they do not count, so this uses the conditions under which they are enforced.
      */
     private static long dueAtMs(RegionStatus region, RolloutStatus rollout, WatcherSettings settings) {
         Deployment deployment = region.deployment();

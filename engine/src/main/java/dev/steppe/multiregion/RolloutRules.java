@@ -178,7 +178,7 @@ final class RolloutRules {
 
     /**
      * The end of a strict rollout: a region that is unblocking does not fail by itself any more, so once all are, each
-     * may complete. One that is successful proves that all were.
+     * may complete. A successful region proves that all were unblocking.
      */
     private static RolloutStep commit(RolloutStatus status) {
         boolean isDecided = status.any(DeploymentStatus.SUCCESSFUL)
@@ -188,8 +188,9 @@ final class RolloutRules {
     }
 
     /**
-     * Releases the other blocked regions; those that the policy fails with a failed one fail by themselves. A region
-     * that does not answer is not waited for: once it reads that the others are successful, it releases itself.
+     * Releases the other blocked regions; a region that the policy fails together with a failed region fails by itself.
+     * A region that does not answer is not waited for: once it reads that the others are successful, it releases
+     * itself.
      */
     private static RolloutStep release(RolloutStatus status) {
         List<String> waiting = new ArrayList<>();

@@ -74,7 +74,7 @@ final class RolloutStatus {
         return null;
     }
 
-    /** The same status, in which {@code standIn} stands for the other regions that did not answer. */
+    /** A copy in which {@code standIn} is the deployment of each other region that did not answer. */
     RolloutStatus withSilentRegionsAs(Deployment standIn) {
         List<RegionStatus> statuses = new ArrayList<>(regions);
         statuses.replaceAll(status -> status.isRead() || status.region().equals(rollout.region())
@@ -84,9 +84,10 @@ final class RolloutStatus {
     }
 
     /**
-     * Before any region has started, one may lack the deployment because it has refused the version. A higher number
-     * that no rollout made, such as that of a rollback, then does not show that a newer version was submitted. The
-     * submission is withdrawn like any other that did not reach all regions.
+     * Withdraws the guess that a region was overtaken. Before any region has started, a region may lack the deployment
+     * because it has refused the version. A higher number that no rollout made, such as that of a rollback, then does
+     * not show that a newer version was submitted. The submission is withdrawn like any other that did not reach all
+     * regions.
      */
     private static RegionStatus withoutGuess(RegionStatus status, @Nullable RegionView view) {
         return status.isOvertaken() && view != null && view.sourceHash() == 0
@@ -98,7 +99,7 @@ final class RolloutStatus {
         return rollout;
     }
 
-    /** In list order. */
+    /** The status of each region, in list order. */
     List<RegionStatus> regions() {
         return regions;
     }
@@ -140,7 +141,7 @@ final class RolloutStatus {
 
     /**
      * The {@code targets} that the region which read the status may start, release or fail. A region that catches up
-     * acts only on itself. It takes silent regions for successful, which is wrong if an operator has unblocked a region
+     * acts only on itself. It treats silent regions as successful, which is wrong if an operator has unblocked a region
      * early, and the others do not count it as a member.
      */
     List<String> steerable(List<String> targets) {
@@ -186,7 +187,7 @@ final class RolloutStatus {
     }
 
     /**
-     * Whether {@code region} fails after the stall time. Whatever the strategy says, it does not wait for its turn in a
+     * Whether {@code region} fails after the stall time. Regardless of the strategy, it does not wait for its turn in a
      * rollout that has not begun: the submission was interrupted, and nobody may be left to start it.
      */
     boolean failsStalled(RegionStatus region) {

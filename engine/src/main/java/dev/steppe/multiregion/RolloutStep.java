@@ -20,7 +20,7 @@ sealed interface RolloutStep {
     /** The rollout is superseded, and no version is staged here: unless one is to come, fail and so roll back. */
     record Abandon() implements RolloutStep {}
 
-    /** The policy fails this region with a failed one. */
+    /** The policy fails this region together with a failed region. */
     record FailSelf() implements RolloutStep {}
 
     /** This region failed: fail the regions that the policy fails with it. */

@@ -14,7 +14,11 @@ final class RolloutWaits {
     private final RolloutMembership rollout;
     private final List<RegionStatus> regions;
 
-    /** @param regions in the order of the list */
+    /**
+     * Describes one rollout.
+     *
+     * @param regions the status of each region, in the order of the list
+     */
     RolloutWaits(RolloutMembership rollout, List<RegionStatus> regions) {
         this.rollout = rollout;
         this.regions = regions;
@@ -60,7 +64,7 @@ final class RolloutWaits {
                 : "its catch-up; if that does not begin within seconds, retry";
     }
 
-    /** The same for a region that the version no longer lists, and that still runs the job. */
+    /** What a dropped region waits for: the version no longer lists it, but it still runs the job. */
     String ofDropped(@Nullable RegionView view) {
         if (hasFailed()) {
             return "nothing: the job stays there, as the rollout has failed";

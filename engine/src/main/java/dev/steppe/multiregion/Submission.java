@@ -68,7 +68,11 @@ final class Submission implements IntentOutbox.ResponseHandler {
     private List<String> formerRegions = List.of();
     private long retryMs = Long.MAX_VALUE;
 
-    /** @param federated all regions that this one knows */
+    /**
+     * Creates a submission that has not begun.
+     *
+     * @param federated all regions that this region knows
+     */
     Submission(
             WatcherSettings settings,
             IntentOutbox outbox,
@@ -89,7 +93,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
         others = new OtherRegions(outbox, submitted.job().key(), unlisted, this::proceed);
     }
 
-    /** Whether it has replied, and has nothing to take back or to repeat. */
+    /** Whether the submission has replied, and has nothing to withdraw or to repeat. */
     boolean isOver() {
         return phase == Phase.OVER;
     }
@@ -198,7 +202,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
         }
     }
 
-    /** Why the job cannot be registered, by what {@code seen} says; empty if it can. */
+    /** Why the job cannot be registered, according to {@code seen}; empty if it can. */
     private String conflict(Probe seen) {
         List<String> elsewhere = seen.elsewhere(regions());
         if (!elsewhere.isEmpty()) {
@@ -213,7 +217,10 @@ final class Submission implements IntentOutbox.ResponseHandler {
         return seen.equals(probe) ? levelConflict() : "";
     }
 
-    /** A region of an older release would accept these jobs, and ignore what it does not know. */
+    /**
+     * Why a region's level is too low for the job; empty if none is. A region of an older release would accept such a
+     * job, and ignore the settings that it does not know.
+     */
     private String levelConflict() {
         for (String region : regions()) {
             int level = probe.level(region);
@@ -232,7 +239,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
         return "";
     }
 
-    /** A region at level 0 gets a copy that it can read. */
+    /** The job's copy for a region. A region at level 0 gets a copy that it can read. */
     private Job copyFor(String region) {
         return probe.level(region) == 0
                 ? Interpolation.copyFor(submitted.job(), spec(region))
@@ -330,8 +337,8 @@ final class Submission implements IntentOutbox.ResponseHandler {
     }
 
     /**
-     * Reads the own region, which only its leader can. A successor withdraws a version that some region lacks; a
-     * successor that is elected after this read finds the version in all regions.
+     * Confirms the leadership by reading the own region, which only its leader can do. A successor withdraws a version
+     * that some region lacks; a successor that is elected after this read finds the version in all regions.
      */
     private void confirmLead() {
         phase = Phase.CONFIRMING_LEAD;
@@ -365,7 +372,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
         }
     }
 
-    /** The operator need not wait for these regions. */
+    /** Refuses the submission, and then withdraws it in these regions, for which the operator need not wait. */
     private void abortIn(List<String> regions) {
         refuse(refusal);
         phase = regions.isEmpty() ? Phase.OVER : Phase.ABORTING;
@@ -373,7 +380,8 @@ final class Submission implements IntentOutbox.ResponseHandler {
     }
 
     /**
-     * Every response of a region is final, except UNKNOWN, and the refusal to start while an operator has paused it.
+     * Handles the response to a start or a withdrawal. Every response is final, except UNKNOWN, and the refusal to
+     * start while an operator has paused the region.
      */
     private void confirmed(Answered response, long nowMs) {
         RegionView view = response.view();

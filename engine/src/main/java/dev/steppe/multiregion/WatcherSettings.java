@@ -26,7 +26,7 @@ record WatcherSettings(long tickMs, long barrierGraceMs, long stallMs, boolean f
         }
     }
 
-    /** Without defaults for the strategy. */
+    /** Settings without defaults for the strategy. */
     WatcherSettings(long tickMs, long barrierGraceMs, long stallMs, boolean failsUnread) {
         this(tickMs, barrierGraceMs, stallMs, failsUnread, StrategyFields.NONE);
     }

@@ -19,11 +19,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether the deployment or rollout of a job goes on only after a person has decided, and on what. */
+/** Describes the decision of a person that the deployment or rollout of a job waits for. */
 public final class AwaitedDecision {
     private AwaitedDecision() {}
 
-    /** A sentence; empty if the job waits for nobody. */
+    /** The awaited decision as a sentence; empty if the job waits for nobody. */
     public static String of(StateView view, JobKey job) {
         Deployment open = newestOpen(view, job);
         if (open != null) {
@@ -40,7 +40,7 @@ public final class AwaitedDecision {
                 : "";
     }
 
-    /** Null if all deployments of the job have ended. */
+    /** The job's newest open deployment; null if all its deployments have ended. */
     static @Nullable Deployment newestOpen(StateView view, JobKey job) {
         Deployment newest = null;
         for (Deployment deployment : view.deploymentsOfJob(job)) {
@@ -103,9 +103,12 @@ public final class AwaitedDecision {
         return ofCanaries(deployment, view);
     }
 
-    /** No deadline runs once all canaries have been healthy, even if a check of one fails later. */
+    /**
+     * The decision that the canaries wait for. No deadline runs once all canaries have been healthy, even if a canary's
+     * check fails later.
+     */
     private static String ofCanaries(Deployment deployment, StateView view) {
-        boolean isManual = false; // Groups are promoted automatically only if all with canaries ask for that.
+        boolean isManual = false; // Groups are promoted automatically only if all groups with canaries request that.
         List<String> failing = new ArrayList<>();
         for (Deployment.GroupState group : deployment.groups()) {
             Deployment.Canaries canaries = group.canaries();

@@ -70,12 +70,19 @@ final class CatchUps implements RegionSender {
         }
     }
 
-    /** @param withdrawn the view whose newest rollout was withdrawn, if the request reads what that hides */
+    /**
+     * A request in flight for a job.
+     *
+     * @param withdrawn the view whose newest rollout was withdrawn, if the request reads the rollout that this hides
+     */
     private record InFlight(JobKey job, @Nullable RegionView withdrawn) {}
 
     /** The version that serves here, and the successful rollout that brought its specification. */
     private record Served(JobVersion current, Deployment deployment, RolloutMembership rollout) {
-        /** Null if no rollout brought it, or the job is stopped or about to change. */
+        /**
+         * The version of the job that serves here; null if no rollout brought it, or the job is stopped or about to
+         * change.
+         */
         static @Nullable Served of(StateView view, JobKey job) {
             JobVersion current = view.job(job);
             if (current == null || current.stopped() || view.staged(job) != null) {
@@ -102,7 +109,7 @@ final class CatchUps implements RegionSender {
                             .toList();
         }
 
-        /** Null if the region was not deferred. */
+        /** The job's entry for a deferred region; null if the region was not deferred. */
         @Nullable
         RegionSpec deferred(String region) {
             return deferred().stream()
@@ -111,7 +118,10 @@ final class CatchUps implements RegionSender {
                     .orElse(null);
         }
 
-        /** A region that was cut off may have missed the deletion of the token, and so gets no deleted one. */
+        /**
+         * The token hash to send. A deleted token is never sent, since a region that was cut off may have missed the
+         * deletion.
+         */
         String tokenHash(StateView view) {
             RolloutGrant grant = RolloutGrant.of(view, current.key(), rollout.rolloutId());
             return grant == null ? "" : RegionRights.vouched(grant.tokenHash(), view);
@@ -218,7 +228,10 @@ final class CatchUps implements RegionSender {
         }
     }
 
-    /** {@code other} is settled, and has its deployment of the rollout that serves here, if it ever had one. */
+    /**
+     * The phase of a region's catch-up. {@code other} is settled, and has its deployment of the rollout that serves
+     * here, if it ever had one.
+     */
     private static Phase phaseOf(RegionView other) {
         Deployment theirs = other.deployment();
         if (theirs == null) {
@@ -229,14 +242,19 @@ final class CatchUps implements RegionSender {
         return theirs.status().isTerminal() && !other.stopped() ? Phase.FAILED : Phase.LAGGING;
     }
 
-    /** A stage that only lost a race is sent again, and the next view ends the obstacle. */
+    /**
+     * Whether the other region has refused to stage the version. A stage that only lost a race is sent again, and the
+     * next view ends the obstacle.
+     */
     private static boolean refusesStage(Pending request, @Nullable Response response) {
         return request.request instanceof CommandRequest
                 && (response instanceof Denied
                         || (response instanceof CommandResponse done && done.outcome() == VerbOutcome.REFUSED));
     }
 
-    /** {@code other} has the newest rollout of the region that may lag. */
+    /**
+     * Compares a region that may lag with the version that serves here; {@code other} has that region's newest rollout.
+     */
     private void compare(
             Lag lag, Served served, RegionView other, StateView view, long nowMs, FederationOutput output) {
         if (other.stopped() || !hasWithdrawnNewest(other)) {
@@ -267,7 +285,9 @@ final class CatchUps implements RegionSender {
         act(lag, served, withdrawn, isBehind, view, nowMs, output);
     }
 
-    /** A withdrawn rollout says nothing about the version that serves in the other region. */
+    /**
+     * Whether the other region's newest rollout was withdrawn. Such a rollout does not show which version serves there.
+     */
     private static boolean hasWithdrawnNewest(RegionView other) {
         Deployment theirs = other.deployment();
         return isSettled(other) && theirs != null && theirs.version().jobVersion() > other.version();
@@ -283,7 +303,7 @@ final class CatchUps implements RegionSender {
             FederationOutput output) {
         String token = served.tokenHash(view);
         if (!isBehind && !other.stopped() && isSettled(other)) {
-            // It has either caught up at some time, or gone its own way.
+            // The region has either caught up at some time, or diverged.
             send(lag, id -> new ViewRequest(id, lag.job, served.rollout.rolloutId(), token), null, nowMs, output);
             return;
         }
@@ -322,8 +342,8 @@ final class CatchUps implements RegionSender {
         if (ours != null) {
             return ours.id() < served.deployment.id();
         }
-        // Otherwise this region never had that rollout, or has collected it. If it shares no region with the one that
-        // serves here, nothing tells which of the two is newer.
+        // Otherwise this region never had that rollout, or has collected it. If that rollout shares no region with the
+        // rollout that serves here, nothing shows which of the two is newer.
         return !Collections.disjoint(rollout.regions(), served.rollout.regions())
                 && theirs.version().jobVersion() < served.current.specVersion();
     }

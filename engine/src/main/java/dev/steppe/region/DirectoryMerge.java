@@ -25,7 +25,10 @@ public final class DirectoryMerge {
     /** Why rows have arrived. */
     public enum Cause {
         GOSSIP,
-        /** Admits a new cluster under the name of a region that has left, but not that region itself. */
+        /**
+         * A configured join, which admits a new cluster under the name of a region that has left, but not that region
+         * itself.
+         */
         CONFIGURED_JOIN,
         OPERATOR_JOIN
     }
@@ -100,7 +103,7 @@ public final class DirectoryMerge {
         }
         if (own().hasLeft()) {
             if (cause != Cause.OPERATOR_JOIN) {
-                rows.keySet().retainAll(List.of(ownName)); // They would go stale, and mislead the next join.
+                rows.keySet().retainAll(List.of(ownName)); // The other rows would go stale, and mislead the next join.
                 return cause == Cause.GOSSIP && !hadLeft ? null : Refusal.of(RefusalCode.REGION_LEFT, ownName);
             }
             put(own().with(own().standing().admittedAfter(own().standing())));
@@ -117,12 +120,18 @@ public final class DirectoryMerge {
         return Objects.requireNonNull(rows.get(ownName));
     }
 
-    /** A restore does not undo a departure. */
+    /**
+     * Whether another region's row for this region describes this cluster. A departure also concerns a restored
+     * cluster, since a restore does not undo it.
+     */
     private boolean isAboutOwnCluster(FederatedRegion mirror) {
         return mirror.isSameCluster(own()) || (mirror.hasLeft() && mirror.mayShareLineage(own()));
     }
 
-    /** The region that removed the sender may be lost before it has told any other. */
+    /**
+     * Whether the sender reports its own departure. The region that removed the sender may be lost before it has
+     * informed any other region.
+     */
     private static boolean reportsDeparture(FederatedRegion claim, FederatedRegion known) {
         return !known.hasLeft()
                 && known.isSameCluster(claim)
@@ -133,7 +142,10 @@ public final class DirectoryMerge {
         return rows.containsKey(name) || configuredNames.contains(name);
     }
 
-    /** The standing that another cluster claims for itself counts for nothing: it may stem from another federation. */
+    /**
+     * Merges the sender's own row. The standing that another cluster claims for itself is ignored: it may stem from
+     * another federation.
+     */
     private @Nullable Refusal mergeSender(Sender sender, FederatedRegion claim, Cause cause) {
         FederatedRegion known = rows.getOrDefault(claim.name(), claim);
         FederatedRegion merged = known.isSameCluster(claim) ? combined(known, claim) : known;
@@ -159,8 +171,9 @@ public final class DirectoryMerge {
     }
 
     /**
-     * A cluster at most of the known addresses has left the known cluster without a quorum. Otherwise the known cluster
-     * must be silent, and the new one at one of its addresses, or restored from it and joined by an operator.
+     * Whether the sender's cluster succeeds the known cluster. It does if it is at a majority of the known addresses,
+     * which leaves the known cluster without a quorum. Otherwise the known cluster must be silent, and the new cluster
+     * must be at one of its addresses, or be restored from it and joined by an operator.
      */
     private static boolean succeeds(FederatedRegion claim, FederatedRegion known, Sender sender, Cause cause) {
         long takenCount = addressesOf(known).stream()
@@ -171,7 +184,10 @@ public final class DirectoryMerge {
         return 2 * takenCount > known.servers().size() || (sender.isKnownClusterSilent() && isIntended);
     }
 
-    /** At the first contact two federations meet, whose standings for a name have nothing to do with each other. */
+    /**
+     * Merges the row of a third region. At the first contact two federations meet, whose standings for a name are
+     * unrelated.
+     */
     private @Nullable Refusal mergeThirdRegion(FederatedRegion row, boolean isFirstContact) {
         FederatedRegion known = rows.getOrDefault(row.name(), row);
         if (known.isSameCluster(row)) {

@@ -92,7 +92,7 @@ public final class FederationState {
             this(job, submitTimeMs, checkIndexes, isForced, Opaque.NONE, "", RolloutOptions.NONE);
         }
 
-        /** The same with the source that each region stores with its version. */
+        /** A copy with the source that each region stores with its version. */
         public Submission withSource(Opaque newSource) {
             return new Submission(job, submitTimeMs, checkIndexes, isForced, newSource, tokenHash, options);
         }
@@ -218,8 +218,8 @@ public final class FederationState {
     }
 
     /**
-     * Tickets, of which watchers make the ids of rollouts, begin above {@code ticket}. A region that is restored or
-     * begins anew repeats terms, and must not repeat an id that other regions know.
+     * Lets the tickets, from which watchers derive the ids of rollouts, begin above {@code ticket}. A region that is
+     * restored or begins anew repeats terms, and must not repeat an id that other regions know.
      */
     public void numberTicketsAbove(long ticket) {
         submissions.numberTicketsAbove(ticket);
@@ -305,7 +305,7 @@ public final class FederationState {
         return refusal.isEmpty();
     }
 
-    /** A new watcher takes the place of one that failed: it is told of every open rollout. */
+    /** Notes that a new watcher has replaced a failed watcher, and begins to report every open rollout to it. */
     public void watcherRestarted(StateView view, FederationOutput output) {
         watcherAbsence = "";
         requests.forget(); // The new watcher uses the same request ids as the old one.
@@ -316,12 +316,12 @@ public final class FederationState {
         }
     }
 
-    /** Whether a new watcher has not been told of every open rollout yet. */
+    /** Whether some open rollouts are still to be reported to a new watcher. */
     public boolean isTelling() {
         return isLeading && changes.isTelling();
     }
 
-    /** Tells the watcher of some more open rollouts. */
+    /** Reports some more open rollouts to the watcher. */
     public void tellMore(StateView view, FederationOutput output) {
         changes.tellMore(view, output);
     }
@@ -449,7 +449,10 @@ public final class FederationState {
         }
     }
 
-    /** A region below level 2 has no place for a grant, and no ACLs that would ask for one. */
+    /**
+     * Accepts a request, without its token below level 2: such a region has no place for a grant, and no ACLs that
+     * would require one.
+     */
     private void accept(String region, int memberId, JobRequest request, long nowMs, FederationOutput output) {
         Request known = (Request) request.readableAt(newest().level());
         deliver(inbound.accept(region, memberId, known, newest(), output), nowMs, output);
@@ -531,7 +534,10 @@ public final class FederationState {
         }
     }
 
-    /** Returns false if the request is the watcher's. {@code response} is null if the request has timed out. */
+    /**
+     * Passes a response to the sender of its request; returns false if the request is the watcher's. {@code response}
+     * is null if the request has timed out.
+     */
     private boolean passToSender(Pending request, @Nullable Response response, long nowMs, FederationOutput output) {
         for (RegionSender sender : senders) {
             if (request.intentId == sender.intentId()) {

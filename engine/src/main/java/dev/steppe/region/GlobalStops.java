@@ -57,7 +57,7 @@ final class GlobalStops implements RegionSender {
     private static final int ATTEMPTS_MAX_COUNT = 256;
 
     private static final long RETRY_MS = 2_000;
-    /** A drop needs the id of a rollout, but does not compare it. */
+    /** A placeholder: a drop needs the id of a rollout, but does not compare it. */
     private static final String DROP_ID = "global-stop";
 
     /** A row as it was read, and the token that the requests of this attempt carry. */
@@ -105,7 +105,10 @@ final class GlobalStops implements RegionSender {
         return current == null && staged == null ? rows : new Command.WithKeyValues(stop, rows);
     }
 
-    /** The stop covers every version that is known here, also if the clock of its submission was ahead. */
+    /**
+     * The stop for other regions. It covers every version that is known here, even if the clock of its submission was
+     * ahead.
+     */
     private StopGlobally commandFor(DeregisterJob stop, long timeMs, StateView view) {
         long version = GlobalStopCommands.highestVersion(view, stop.job());
         long latestMs = timeMs;
@@ -197,9 +200,10 @@ final class GlobalStops implements RegionSender {
     }
 
     /**
-     * A later version that lists this region is staged here before it runs anywhere. So a number that this region has
-     * not reached was lost here, as in a restore, and must not spare its version. Nor must the higher number that the
-     * other region has given to a rollout which the stop covers.
+     * The stop with a version number that covers the other region's version. A later version that lists this region is
+     * staged here before it runs anywhere. So a number that this region has not reached was lost here, as in a restore,
+     * and must not exempt its version from the stop. Nor must a higher number that the other region has given to a
+     * rollout which the stop covers.
      */
     private static StopGlobally covering(StopGlobally command, RegionView other, StateView own) {
         long knownVersion = Math.max(command.version(), GlobalStopCommands.highestVersion(own, other.job()));
@@ -231,7 +235,10 @@ final class GlobalStops implements RegionSender {
         }
     }
 
-    /** Level 1 can stop a job as if a new version had dropped the region. It does not know the time of a version. */
+    /**
+     * Stops the job in a region of an older build. Level 1 can stop a job as if a new version had dropped the region,
+     * but does not know the time of a version.
+     */
     private void dropInOlderBuild(Attempt attempt, RegionView view, long nowMs, FederationOutput output) {
         Deployment newest = view.deployment();
         RolloutMembership rollout = newest == null ? null : newest.membership();
@@ -303,7 +310,10 @@ final class GlobalStops implements RegionSender {
         attemptsAt(region).put(request.request.id().sequence(), attempt);
     }
 
-    /** The row is read again later, in case the deletion is lost. A newer stop of the job fails its condition. */
+    /**
+     * Deletes the row, and reads it again later in case the deletion is lost. The deletion is conditional, so it spares
+     * a newer stop of the job.
+     */
     private void finish(Attempt attempt, long nowMs, FederationOutput output) {
         write(StopIntent.TABLE.delete(attempt.key, attempt.rowIndex), output);
         schedule(attempt.key, nowMs + RETRY_MS);

@@ -9,8 +9,8 @@ import dev.steppe.model.rollout.StatusReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one region may request of another, checked both by the sender and by the receiver: to stage a version, or to
- * change a status, and only in its own name. A refusal is a message; empty means allowed.
+ * What one region may request of another, checked both by the sender and by the receiver: to stage a version, to change
+ * a status, or to stop a job, and only in its own name. A refusal is a message; empty means allowed.
  */
 final class IntentRules {
     private IntentRules() {}

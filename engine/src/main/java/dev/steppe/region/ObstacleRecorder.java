@@ -23,7 +23,11 @@ import java.util.function.LongSupplier;
 final class ObstacleRecorder {
     private final LongSupplier tokens;
 
-    /** @param tokens for proposals whose outcome is not needed */
+    /**
+     * Creates a recorder.
+     *
+     * @param tokens supplies tokens for proposals whose outcome is not needed
+     */
     ObstacleRecorder(LongSupplier tokens) {
         this.tokens = tokens;
     }
@@ -39,7 +43,7 @@ final class ObstacleRecorder {
         }
     }
 
-    /** A region was read that the successful deployment {@code served} has deferred. */
+    /** Records the phase that was read of a region which the successful deployment {@code served} has deferred. */
     void compared(Deployment served, String region, Phase phase, StateView view, FederationOutput output) {
         Phase known = CatchUpStatus.phaseOf(view, served, region);
         // A later rollout or a stop in that region does not undo its catch-up.
@@ -53,7 +57,8 @@ final class ObstacleRecorder {
     }
 
     /**
-     * A region that {@code served} has deferred has responded, or not. Silence does not replace what was read before.
+     * Records whether a region that {@code served} has deferred has responded. Silence does not replace what was read
+     * before.
      */
     void reached(Deployment served, String region, boolean hasResponded, StateView view, FederationOutput output) {
         Phase known = CatchUpStatus.phaseOf(view, served, region);

@@ -92,7 +92,10 @@ final class PendingSubmissions {
                         && job.equals(Interpolation.submissionOf(kept.spec())));
     }
 
-    /** A region of count 0 may not keep a version as stable, though the other regions have tried it. */
+    /**
+     * Whether the version was deployed successfully at count 0. A region with count 0 may not have kept the version as
+     * stable, although the other regions have tried it.
+     */
     private static boolean hasPassedEmpty(JobVersion version, StateView view) {
         Deployment latest = FailedVersions.latestOf(version, view);
         return latest != null && latest.status() == DeploymentStatus.SUCCESSFUL && latest.hasNoGoal();
@@ -203,7 +206,10 @@ final class PendingSubmissions {
         }
     }
 
-    /** A revert defers a region that has left the federation, like any other that does not respond. */
+    /**
+     * Why the submission is refused; empty if it is not. A revert defers a region that has left the federation, like
+     * any other region that does not respond.
+     */
     private String refusal(Job job, boolean isRevert) {
         Multiregion multiregion = job.multiregion();
         if (multiregion == null) {

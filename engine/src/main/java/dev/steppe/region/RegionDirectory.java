@@ -16,7 +16,7 @@ public final class RegionDirectory {
     private final int ownMemberId;
     private final TreeMap<String, List<Integer>> members = new TreeMap<>();
     private final TreeMap<String, Integer> leaders = new TreeMap<>();
-    /** Those of {@code members} that have not left. The others keep their servers for requests in flight. */
+    /** The regions in {@code members} that have not left. The others keep their servers for requests in flight. */
     private final TreeSet<String> federated = new TreeSet<>();
 
     /**

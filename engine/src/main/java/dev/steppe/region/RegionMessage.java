@@ -37,7 +37,7 @@ public sealed interface RegionMessage {
     /**
      * The id of a request: unique within the requesting region, because a term has one leader.
      *
-     * @param term the requesting leader's
+     * @param term the term of the requesting leader
      * @param sequence 1 and up within the term, above {@link #READS_LEVELS}; builds of release e3bee49 begin at 1
      */
     record RequestId(long term, long sequence) {
@@ -52,13 +52,13 @@ public sealed interface RegionMessage {
 
     /** A request; the same id may arrive more than once. */
     sealed interface Request extends RegionMessage {
-        /** Returned in the response. */
+        /** The id, which the response repeats. */
         RequestId id();
     }
 
     /** A response. */
     sealed interface Response extends RegionMessage {
-        /** The request's. */
+        /** The id of the request. */
         RequestId id();
     }
 
@@ -73,7 +73,7 @@ public sealed interface RegionMessage {
 
     /** Requests a linearizable view of a job; see {@link dev.steppe.region.spi.RolloutIntent.Look}. */
     record ViewRequest(RequestId id, JobKey job, String rolloutId, String tokenHash) implements JobRequest {
-        /** Without a token. */
+        /** A request without a token. */
         public ViewRequest(RequestId id, JobKey job, String rolloutId) {
             this(id, job, rolloutId, "");
         }
@@ -81,7 +81,7 @@ public sealed interface RegionMessage {
 
     /** Requests that a command is written, which {@link IntentRules} must allow. */
     record CommandRequest(RequestId id, Command command, String tokenHash) implements JobRequest {
-        /** Without a token. */
+        /** A request without a token. */
         public CommandRequest(RequestId id, Command command) {
             this(id, command, "");
         }
@@ -89,7 +89,7 @@ public sealed interface RegionMessage {
 
     /** The response to a {@link JobRequest} that the ACLs of the region do not allow. */
     record Denied(RequestId id, String reason) implements Response {
-        /** For people. */
+        /** The reason as a message for people. */
         public String message() {
             return "Permission denied: " + reason;
         }
@@ -122,7 +122,7 @@ public sealed interface RegionMessage {
     /**
      * Requests the changes after the last one received, in the order of index and key.
      *
-     * @param hash of the objects that the sender has received; while it is current, the response is held back
+     * @param hash the hash of the objects that the sender has received; while it is current, the response is held back
      * @param revocations tokens that the authoritative region still has, and that the sender has deleted
      * @param progress null if the sender or the receiver is below level 3
      */
@@ -139,7 +139,7 @@ public sealed interface RegionMessage {
             revocations = List.copyOf(revocations);
         }
 
-        /** Without progress. */
+        /** A pull without progress. */
         public Pull(RequestId id, long afterIndex, String afterKey, long hash, List<Revocation> revocations) {
             this(id, afterIndex, afterKey, hash, revocations, null);
         }

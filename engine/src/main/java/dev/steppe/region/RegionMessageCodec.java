@@ -61,7 +61,10 @@ public final class RegionMessageCodec {
         return encode(message, ApplyRule.NEWEST_LEVEL, buffer, offset);
     }
 
-    /** The same with a command in the form that a server can read which has announced {@code peerLevel}. */
+    /**
+     * Writes {@code message} at {@code offset}, with its command in a form that a server of {@code peerLevel} can read;
+     * returns the number of bytes.
+     */
     public int encode(RegionMessage message, int peerLevel, MutableDirectBuffer buffer, int offset) {
         writer.forLevel(peerLevel).begin(buffer, offset).u8(VERSION);
         switch (message) {
@@ -137,7 +140,7 @@ public final class RegionMessageCodec {
         writer.job(job);
     }
 
-    /** At level 0, a region writes what release e3bee49 wrote. */
+    /** Whether the response carries the region's level. At level 0, a region writes what release e3bee49 wrote. */
     private static boolean hasLevel(RequestId id, @Nullable RegionView view) {
         return id.readsLevels() && view != null && view.level() > 0;
     }

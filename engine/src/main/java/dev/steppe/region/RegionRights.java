@@ -29,12 +29,15 @@ import org.jspecify.annotations.Nullable;
  * allowed.
  *
  * @param from the requesting region
- * @param tokenHash that of the request
+ * @param tokenHash the token hash of the request
  */
 record RegionRights(String from, String tokenHash, StateView view, long wallTimeMs) {
     private static final String NOTHING_GRANTED = "the region has no part in a rollout that was staged here";
 
-    /** What the region of {@code view} sends with a stop or a catch-up for a token that it checked earlier. */
+    /**
+     * The token hash that the region of {@code view} sends with a stop or a catch-up, for a token that it checked
+     * earlier.
+     */
     static String vouched(String tokenHash, StateView view) {
         boolean isDeleted = !tokenHash.isEmpty()
                 && AclTables.marker(view) != null
@@ -60,8 +63,8 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
     }
 
     /**
-     * A probe comes from a user, or from a superseded region. A watcher that names a rollout has a part in it, and must
-     * learn if it is missing.
+     * Why a view is denied; empty if it is allowed. A probe comes from a user, or from a superseded region. A watcher
+     * that names a rollout has a part in it, and must learn if the rollout is missing.
      */
     private String lookDenial(ViewRequest look) {
         JobKey job = look.job();
@@ -88,9 +91,9 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
     }
 
     /**
-     * A stop may arrive long after its sender has checked the token. Expiry therefore does not count, and once the
-     * sender has lost the token too, the word of a region that shares the job suffices. A token that only this region
-     * lacks may have been revoked here.
+     * Why a stop is denied; empty if it is allowed. A stop may arrive long after its sender has checked the token.
+     * Expiry therefore does not count, and once the sender has lost the token too, it suffices that the sender shares
+     * the job. A token that only this region lacks may have been revoked here.
      */
     private String stopDenial(JobKey job, boolean isPurged, Predicate<Rights> isSufficient) {
         JobVersion current = view.job(job);

@@ -26,7 +26,10 @@ final class RegionViews {
         return at(state.logTimeMs(), region, state, job, rolloutId);
     }
 
-    /** The same at log time {@code nowMs}, which advances on the leader while nothing is written. */
+    /**
+     * The view as {@link #of} builds it, but at log time {@code nowMs}, which advances on the leader while nothing is
+     * written.
+     */
     static RegionView at(long nowMs, String region, StateView state, JobKey job, String rolloutId) {
         JobVersion current = state.job(job);
         StagedSpec staged = state.staged(job);
@@ -50,7 +53,10 @@ final class RegionViews {
                 state.level());
     }
 
-    /** No rule needs the history, and a region below apply level 3 may be unable to read it. */
+    /**
+     * The deployment without its rollout's history. No rule needs the history, and a region below apply level 3 may be
+     * unable to read it.
+     */
     private static @Nullable Deployment withoutHistory(@Nullable Deployment deployment) {
         RolloutMembership membership = deployment == null ? null : deployment.membership();
         return deployment == null || membership == null
@@ -112,7 +118,10 @@ final class RegionViews {
         return newest;
     }
 
-    /** A rollout that was withdrawn, or is still staged, has a version that the job has not reached. */
+    /**
+     * The deployment of the newest rollout that has started here. A rollout that was withdrawn, or is still staged, has
+     * a version that the job has not reached.
+     */
     private static @Nullable Deployment newestStarted(StateView state, @Nullable JobVersion current) {
         if (current == null) {
             return null;

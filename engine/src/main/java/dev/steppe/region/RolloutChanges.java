@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * if the change concerns them. Owned by {@link FederationState}.
  */
 final class RolloutChanges {
-    /** Deployments that are reported at once after a start; there may be more than the watcher can take. */
+    /** The most deployments that are reported at once after a start; there may be more than the watcher can accept. */
     private static final int PAGE_MAX_COUNT = 256;
 
     private final RegionDirectory directory;
@@ -78,7 +78,8 @@ final class RolloutChanges {
             return;
         }
         if (view.journal().sinceIndex() > seenIndex) {
-            // If views were missed, deployments that changed and ended meanwhile are found among the reported ones.
+            // If views were missed, deployments that changed and ended meanwhile are found among the reported
+            // deployments.
             for (long id : reported.keySet().stream().mapToLong(Long::longValue).toArray()) {
                 reportIfChanged(id, view, output);
             }

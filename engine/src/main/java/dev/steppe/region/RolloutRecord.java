@@ -18,7 +18,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an audit log needs to know of a change that a region, possibly the own one, has requested of this region.
+ * What an audit log needs to know of a change that a region, possibly this region itself, has requested of this region.
  *
  * @param requestId equal for the records before and after the change
  * @param outcome null before the change is proposed
@@ -52,7 +52,7 @@ public record RolloutRecord(
         }
     }
 
-    /** Before the command of {@code request} is applied to {@code view}. */
+    /** The record of {@code request} before its command is applied to {@code view}. */
     static RolloutRecord of(String fromRegion, CommandRequest request, StateView view) {
         Change change = changeOf(request.command(), view);
         boolean isStep =

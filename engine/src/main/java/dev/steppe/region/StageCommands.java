@@ -13,7 +13,8 @@ import java.util.List;
 
 /**
  * Builds the command that stages a version in one region. A rollout may have fewer regions than its job, or another
- * strategy. Below level 5 a region takes both from the job, so it gets a copy that states those of the rollout.
+ * strategy. Below level 5 a region reads both from the job, so it gets a copy of the job with the rollout's regions and
+ * strategy.
  */
 final class StageCommands {
     private StageCommands() {}

@@ -67,7 +67,7 @@ final class UndeliveredAborts implements RegionSender {
         }
     }
 
-    /** Null if the row is damaged: a guess must not fail a rollout. */
+    /** The abort in the row; null if the row is damaged, since a guess must not fail a rollout. */
     private static @Nullable AbortIntent readable(AbortIntent.Key key, StateView view) {
         try {
             return Objects.requireNonNull(AbortIntent.TABLE.get(view, key)).value();
@@ -154,7 +154,7 @@ final class UndeliveredAborts implements RegionSender {
         return !tokenHash.isEmpty() && !tokenHash.equals(JobRequest.DELETED_TOKEN);
     }
 
-    /** If the deletion is lost, the next leader repeats the abort once more. */
+    /** Deletes the row of an abort. If the deletion is lost, the next leader repeats the abort once more. */
     private void finish(AbortIntent.Key key, FederationOutput output) {
         aborts.remove(key);
         write(AbortIntent.TABLE.delete(key, Command.ANY_INDEX), output);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param source the authoritative region; empty if there is none
  */
 public record Authority(String region, String source) {
-    /** Built once, as every request to a region without ACLs reads it. */
+    /** The stored key of the completion mark. It is built once, as every request to a region without ACLs reads it. */
     private static final String COMPLETED_KEY = ReplicationStatus.COMPLETED.storedKey("");
 
     /** The replicated tables. An array, so that the check of other rows, such as a job's source, allocates nothing. */
@@ -48,7 +48,7 @@ public record Authority(String region, String source) {
         FOLLOWING,
         /** The region works with the copies that it has. */
         UNREACHABLE,
-        /** The same until an operator acts. */
+        /** The region works with the copies that it has, until an operator acts. */
         DIVERGED
     }
 
@@ -78,7 +78,10 @@ public record Authority(String region, String source) {
         return AclTables.marker(view) != null || isAwaitedIn(view);
     }
 
-    /** A region that runs jobs is not closed by the beginning of its upgrade. */
+    /**
+     * Whether the region awaits its first copy. A region that runs jobs does not begin to deny requests merely because
+     * its upgrade has begun.
+     */
     private boolean isAwaitedIn(StateView view) {
         return isElsewhere()
                 && view.keyValue(COMPLETED_KEY) == null
@@ -163,7 +166,7 @@ public record Authority(String region, String source) {
         return with(write, Withdrawals.record(state, isWithdrawal ? List.of(key) : List.of(), Math.max(1, wallTimeMs)));
     }
 
-    /** Such a region may keep a wider policy under a name that is new here. */
+    /** Whether any region has diverged. Such a region may keep a wider policy under a name that is new here. */
     private static boolean isAnyDiverged(StateReads state) {
         return FollowerProgress.TABLE.keys(state).stream()
                 .anyMatch(other -> FollowerProgress.of(state, other).state() == FollowerProgress.State.DIVERGED);

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The objects of the authoritative region, in the order of their last change. Owned by {@link Publisher}. */
 final class Catalog {
-    /** A follower that has missed an older deletion finds a wrong hash, and pulls everything again. */
+    /**
+     * The most deletions that are kept. A follower that has missed an older deletion finds a wrong hash, and pulls
+     * everything again.
+     */
     private static final int DELETIONS_MAX = 4_096;
 
     private final String region;

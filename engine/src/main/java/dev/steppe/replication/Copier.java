@@ -43,12 +43,12 @@ final class Copier {
     private final TreeSet<ObjectKey> withdrawn = new TreeSet<>();
     /** Objects that do differ, and why. They are examined again, less and less often. */
     private final TreeMap<ObjectKey, String> differences = new TreeMap<>();
-    /** Null while {@link #objects} is no whole version. */
+    /** The history whose newest version {@link #objects} is; null while the objects are no whole version. */
     private @Nullable ReplicationHistory history;
-    /** Null until the term knows better than the stored status. */
+    /** The last error of this term, or empty; null until the term has news that replace the stored status. */
     private @Nullable String error;
 
-    /** Null unless the region was authoritative. */
+    /** The conversion of the region's objects into copies; null unless the region was authoritative. */
     private @Nullable Demotion demotion;
 
     private Progress progress = new Progress(0, 0, false, List.of());
@@ -56,7 +56,10 @@ final class Copier {
     private boolean hasStarted;
     private boolean hasWork;
     private boolean isWriting;
-    /** The objects of a refused batch are written one by one, so that only the culprit waits. */
+    /**
+     * How many more objects get an entry each. A refused batch is written one object at a time, so that only the object
+     * which caused the refusal waits.
+     */
     private int singleCount;
 
     private long writeMs;
@@ -69,7 +72,7 @@ final class Copier {
         private final List<Write> writes = new ArrayList<>();
         private Command.@Nullable Combinable command;
         private int chars;
-        /** Whether the entry only makes room for its object, and what the operator must know of that. */
+        /** The step if the entry only makes room for its object, with the warning for the operator; otherwise null. */
         private Displacement.@Nullable Step step;
     }
 
@@ -208,7 +211,7 @@ final class Copier {
                     .map(ObjectKey::text)
                     .toList();
             Version version = status.offered();
-            if (withheld.size() <= BATCH_OBJECTS_MAX) { // A list that is cut would confirm the rest.
+            if (withheld.size() <= BATCH_OBJECTS_MAX) { // A truncated list would confirm the withdrawals that it omits.
                 progress = new Progress(version.epoch(), version.index(), status.phase() == Phase.DIVERGED, withheld);
             }
         }
@@ -227,7 +230,10 @@ final class Copier {
         return demotion;
     }
 
-    /** ACLs change together, as far as they fit. Any other object may be in use, and has an entry of its own. */
+    /**
+     * Fills the batch. ACLs change together, as far as they fit. Any other object may be in use, and has an entry of
+     * its own.
+     */
     private void fill(Batch batch, Phase phase, StateView view, long wallTimeMs) {
         TreeSet<ObjectKey> queue = phase == Phase.DIVERGED ? withdrawn : suspects;
         Displacement displacement = new Displacement(authority, objects, view);
@@ -266,7 +272,10 @@ final class Copier {
         }
     }
 
-    /** A step has an entry of its own, since it must see what the objects before it have become. */
+    /**
+     * Adds a step that makes room. A step has an entry of its own, since it must see the results of the objects before
+     * it.
+     */
     private void makeRoom(Batch batch, ObjectKey key, Displacement.Step step) {
         if (batch.keys.isEmpty()) {
             batch.keys.add(key);
@@ -278,7 +287,7 @@ final class Copier {
     }
 
     /**
-     * Whether a diverged region takes the {@code value}: the authoritative region has deleted or narrowed the object
+     * Whether a diverged region accepts the {@code value}: the authoritative region has deleted or narrowed the object
      * since the region last followed. What a restore has undone stays, and nobody gains a right.
      */
     private boolean isWithdrawn(ObjectKey key, String value, StateView view) {
@@ -305,7 +314,7 @@ final class Copier {
         String name = key.name();
         String present = presentValue(key, view);
         boolean isToken = key.kind() == ReplicatedKind.TOKEN;
-        // The ID of a withdrawn token or role is no accident, unlike the name of a policy.
+        // An equal ID of a withdrawn token or role is no coincidence, unlike an equal name of a policy.
         boolean isCopy = key.isCopyIn(view)
                 || (phase == Phase.DIVERGED && key.kind() != ReplicatedKind.POLICY && !present.isEmpty());
         if (isToken && AclTables.TOMBSTONES.stored(view, name) != null) {

@@ -68,7 +68,10 @@ record Displacement(Authority authority, ObjectSet objects, StateView view) {
         return null;
     }
 
-    /** With the tokens of the authoritative region comes its rule for requests without a token. */
+    /**
+     * The next step before a token is copied. The authoritative region's tokens also bring its rule for requests
+     * without a token.
+     */
     private @Nullable Step beforeToken(ObjectKey key, AclToken token) {
         if (AclTables.TOMBSTONES.stored(view, key.name()) != null) {
             return null;
@@ -142,7 +145,10 @@ record Displacement(Authority authority, ObjectSet objects, StateView view) {
         return lastUnlessFull(key, writes, newName + consequence);
     }
 
-    /** Both policies together would give a task more than the authoritative region has given it under this name. */
+    /**
+     * Whether the authoritative region's policy of this name may be attached to the same tasks. Both policies together
+     * would give a task more than the authoritative region has given it under this name.
+     */
     private boolean isAttachedLikeItsRival(AclPolicy own) {
         String value = objects.get(new ObjectKey(ReplicatedKind.POLICY, own.name()).text());
         JobAcl rival = value.isEmpty()
@@ -232,7 +238,7 @@ record Displacement(Authority authority, ObjectSet objects, StateView view) {
         return Objects.requireNonNull(rowOf(key)).value();
     }
 
-    /** Null also for an unreadable row, which grants nothing. */
+    /** The decoded row; null if it is missing or unreadable, since an unreadable row grants nothing. */
     private <V> @Nullable V readable(KeyValueTable<String, V> table, String name) {
         try {
             KeyValue row = table.stored(view, name);

@@ -92,7 +92,7 @@ public final class Follower implements Replicator {
         pullMs = sentMs + gapMs;
     }
 
-    /** Returns why the page is of no use; empty if it is. */
+    /** Stores a page. Returns why it is unusable; empty if it is usable. */
     private String receive(Pulled pulled) {
         ReplicationHistory history;
         try {
@@ -142,7 +142,7 @@ public final class Follower implements Replicator {
             return 0;
         }
         if (openId == null && copier.isBusy() && nowMs < receivedMs + Publisher.HOLD_MS) {
-            return 0; // The pull is to confirm the version, for which the response to a deletion waits.
+            return 0; // The next pull should confirm the version, since the response to a deletion waits for that.
         }
         boolean hasNews = false;
         if (areRevocationsStale) {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Keeps the {@link FollowerProgress} of each region, from level 3 on. A row is written only if that tells something new
- * about a withdrawal or the region's state. Owned by {@link Publisher}.
+ * Keeps the {@link FollowerProgress} of each region, from level 3 on. A row is written only if it has news about a
+ * withdrawal or the region's state. Owned by {@link Publisher}.
  */
 final class FollowerRows {
     /** After this long without a pull, a region is unreachable. */

@@ -50,7 +50,7 @@ final class Narrowing {
         }
     }
 
-    /** Those of a role, or of a token and its roles. */
+    /** The names of the policies of a role, or of a token and its roles. */
     private static SortedSet<String> policiesOf(ReplicatedKind kind, String value, Function<ObjectKey, String> values) {
         if (kind == ReplicatedKind.ROLE) {
             return new TreeSet<>(policiesOfRole(value));
@@ -115,7 +115,10 @@ final class Narrowing {
                         && bound.roleIds().containsAll(token.roleIds()));
     }
 
-    /** Each label and path of either policy stands for the names that it matches. */
+    /**
+     * Whether {@code policy} grants nothing that {@code bound} does not. Each label and path of either policy
+     * represents the names that it matches.
+     */
     private static boolean isWithin(AclPolicy policy, AclPolicy bound) {
         if (!(policy.jobAcl().equals(JobAcl.NONE) || policy.jobAcl().equals(bound.jobAcl()))
                 || !denials(policy).containsAll(denials(bound))
@@ -143,12 +146,15 @@ final class Narrowing {
         return labels.stream().allMatch(label -> !rights.allowsWorker(label) || boundRights.allowsWorker(label));
     }
 
-    /** A denial also holds against the other policies of a token. */
+    /** The blocks in which the policy denies. A denial also holds against the other policies of a token. */
     private static SortedSet<String> denials(AclPolicy policy) {
         return sorted(policy.rules().stream().filter(AclRule::denies).map(Narrowing::block));
     }
 
-    /** No label stands for a name that two globs match, and another glob may now decide about it. */
+    /**
+     * Whether the policies' globs may overlap differently. No label represents a name that two globs match, and another
+     * glob may now decide about that name.
+     */
     private static boolean mayOverlapDifferently(AclPolicy policy, AclPolicy bound) {
         SortedSet<String> globs = globs(policy);
         SortedSet<String> boundGlobs = globs(bound);

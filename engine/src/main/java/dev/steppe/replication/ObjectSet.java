@@ -11,7 +11,7 @@ final class ObjectSet {
     private final TreeMap<String, String> values = new TreeMap<>();
     private long hash;
 
-    /** Empty if there is no such object. */
+    /** The value of an object; empty if there is no such object. */
     String get(String key) {
         return values.getOrDefault(key, "");
     }

@@ -28,7 +28,7 @@ public final class Publisher implements Replicator {
     /** The least time between two versions. */
     private static final long VERSION_GAP_MS = 100;
 
-    /** The same between two searches for changes that find none. */
+    /** The least time between two searches for changes that find none. */
     private static final long REFRESH_GAP_MS = 20;
 
     /** A page ends with the change that exceeds this size. */
@@ -51,7 +51,10 @@ public final class Publisher implements Replicator {
         private final int memberId;
         private final Pull pull;
         private final long dueMs;
-        /** A deposed leader must not respond: its history would look like that of a restored region. */
+        /**
+         * Whether a linearizable read has confirmed the leadership. A deposed leader must not respond: its history
+         * would look like that of a restored region.
+         */
         private boolean isReadable;
 
         private boolean hasRevocations;
@@ -92,7 +95,8 @@ public final class Publisher implements Replicator {
         if (pulls.isEmpty() || isWriting) {
             return 0;
         }
-        // A version is shown before the next one is made, or a steady stream of writes would keep all from view.
+        // A version is served before the next is made, or a steady stream of writes would keep every version from being
+        // served.
         if (!isVersionNew && catalog.index() != view.index() && nowMs >= refreshMs) {
             refreshMs = nowMs + (catalog.refresh(view) ? VERSION_GAP_MS : REFRESH_GAP_MS);
         }
@@ -127,7 +131,7 @@ public final class Publisher implements Replicator {
         return workCount;
     }
 
-    /** Null if there is none, or if it is unreadable; a new history then begins. */
+    /** The stored history; null if there is none, or if it is unreadable. A new history then begins. */
     private @Nullable ReplicationHistory historyIn(StateView view) {
         KeyValue row = ReplicationHistory.TABLE.stored(view, "");
         if (row == null || !row.equals(historyRow)) {

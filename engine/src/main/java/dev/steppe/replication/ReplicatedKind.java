@@ -39,7 +39,7 @@ public enum ReplicatedKind {
     NAMESPACE,
     NODE_POOL;
 
-    /** In the order of the constants. */
+    /** All kinds, in the order of the constants. */
     public static final List<ReplicatedKind> ALL = List.of(values());
 
     private static final String POOL = "Pool";

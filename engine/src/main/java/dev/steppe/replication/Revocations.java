@@ -73,7 +73,7 @@ final class Revocations {
                 || (revoker != null && revoker.spec().isManagement());
     }
 
-    /** Null if the value is empty or unreadable. */
+    /** The decoded token; null if the value is empty or unreadable. */
     static @Nullable AclToken tokenOf(String value) {
         try {
             return value.isEmpty() ? null : AclTables.TOKENS.values().decode(Opaque.of(value));

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records that the authoritative region has deleted or narrowed a policy, role or token. The records are published with
- * the objects, and let a diverged region tell a withdrawal from what a restore has lost. Stateless, any thread.
+ * the objects, and let a diverged region distinguish a withdrawal from what a restore has lost. Stateless, any thread.
  *
  * <p>From apply level 3, the entry that deletes or narrows a policy, role or global token also records its time. So
- * does one that attaches a {@code deny}, or creates a policy while a region is diverged. The newest 4,096 records are
- * published with the objects. A follower stores the newest time that it has received. Once diverged, it takes an object
- * with a later record if that is a deletion, or provably adds no right; the deletion of a token holds whatever its
- * time.
+ * does an entry that attaches a {@code deny}, or creates a policy while a region is diverged. The newest 4,096 records
+ * are published with the objects. A follower stores the newest time that it has received. Once diverged, it accepts an
+ * object with a later record if that is a deletion, or provably adds no right; the deletion of a token holds whatever
+ * its time.
  *
  * <p>Each pull reports the newest version that the follower has committed, and the withdrawals that it could not carry
  * out. The authoritative leader keeps this in a row for each region, for which the response to such an entry waits. A
@@ -34,10 +34,10 @@ final class Withdrawals {
     /** The time of a token's deletion, which holds whenever it was made. */
     static final long FINAL = 0;
 
-    /** In place of a time, if there is no record. */
+    /** The value in place of a time if there is no record. */
     static final long NONE = -1;
 
-    /** Older records are forgotten. */
+    /** The most records that are kept; older records are forgotten. */
     private static final int RECORDS_MAX = 4_096;
 
     /** What the published keys begin with. Earlier releases ignore them, like any kind that they do not know. */

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Splits the jobs of an adoption into log entries. A job is never split. */
 final class AdoptionEntries {
-    /** Of the jobs that one entry adopts, by their estimated heap, which is more than they take in the log. */
+    /** The limit on the jobs of one entry, by their estimated heap size, which is more than they take in the log. */
     private static final long ENTRY_MAX_BYTES = 512 << 10;
 
     private AdoptionEntries() {}

@@ -21,7 +21,7 @@ public final class AgentWorkers implements AutoCloseable {
     private final ChangeFeed changes;
     private final WorkerWaits waits;
 
-    /** Starts a thread when the first call waits. */
+    /** Creates the host; it starts a thread when the first call waits. */
     public AgentWorkers(String region, RegionServer server) {
         this.server = server;
         changes = new ChangeFeed(region + "-workers", /* isInvoked= */ false);
@@ -34,9 +34,9 @@ public final class AgentWorkers implements AutoCloseable {
     }
 
     /**
-     * Serves a call; fails with a {@link SecurityException} if the caller may not speak for its node.
+     * Serves a call; fails with a {@link SecurityException} if the caller may not act for its node.
      *
-     * @param rights those of the caller in the newest view
+     * @param rights the rights of the caller in the newest view
      * @param executor continues the call after each wait, so that no agent of the server does
      */
     public CompletableFuture<SessionResponse> exchange(

@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Such amounts are valid, so nothing is refused. Thread-safe.
  */
 final class AmountCheck {
-    /** No machine has less; 64 cores, written as 64, are below it. */
+    /** No machine has less CPU; 64 cores, written as 64, are below this limit. */
     private static final int NODE_MIN_MHZ = 100;
-    /** The same for memory: 64 GiB, written as 64, are below it. */
+    /** No machine has less memory; 64 GiB, written as 64, are below this limit. */
     private static final int NODE_MIN_MEMORY_MB = 100;
-    /** A task that requests less gets 1 % of a core, or wants that many cores. */
+    /** A task that requests less would get at most 1 % of a core, so it probably means that many cores. */
     private static final int TASK_MIN_MHZ = 10;
 
     private static final System.Logger LOG = System.getLogger("dev.steppe");
@@ -38,7 +38,7 @@ final class AmountCheck {
         }
     }
 
-    /** What is suspicious; empty if nothing is. */
+    /** The warning about the node's amounts; empty if none is suspicious. */
     static String ofNode(Node node) {
         Resources capacity = node.capacity();
         if (capacity.cpuMhz() < NODE_MIN_MHZ) {
@@ -51,7 +51,7 @@ final class AmountCheck {
                 : "";
     }
 
-    /** The same for the first such task of the job. */
+    /** The warning about the job's first task with a suspicious amount; empty if there is none. */
     static String ofJob(Job job) {
         for (TaskGroup group : job.groups()) {
             for (Task task : group.tasks()) {

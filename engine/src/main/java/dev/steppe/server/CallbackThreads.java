@@ -181,7 +181,10 @@ final class CallbackThreads implements AutoCloseable {
             }
         }
 
-        /** An idle worker that leaves a task waiting only lacks a processor. */
+        /**
+         * How many checks the worker may stall before it is replaced. An idle worker that leaves a task waiting only
+         * lacks a processor.
+         */
         private int allowedCheckCount() {
             if (isIdle) {
                 return Integer.MAX_VALUE;

@@ -37,7 +37,9 @@ final class Callbacks implements Executor {
     private final @Nullable Executor executor;
     private final boolean isInvoked;
     private final CallbackThreads threads;
-    /** For the ends of jobs, whose callbacks may wait: no response is queued behind them. */
+    /**
+     * The threads that complete the ends of jobs. Their callbacks may wait, since no response is queued behind them.
+     */
     private final CallbackThreads endThreads;
     /** Completions that the embedder's executor has not begun. It has one {@link #runNext} for each. */
     private final Queue<Runnable> pending = new ConcurrentLinkedQueue<>();
@@ -58,7 +60,7 @@ final class Callbacks implements Executor {
         execute(completion, threads);
     }
 
-    /** The same for the future of a job's end. */
+    /** Runs a task that completes the future of a job's end. */
     void executeEnd(Runnable completion) {
         execute(completion, endThreads);
     }
@@ -109,7 +111,9 @@ final class Callbacks implements Executor {
         task.run();
     }
 
-    /** The executor for a listener that is to run on {@code chosen}, which may be the one that completes futures. */
+    /**
+     * The executor for a listener that is to run on {@code chosen}, which may be the executor that completes futures.
+     */
     Executor forListener(Executor chosen) {
         return chosen == executor ? task -> chosen.execute(() -> runOnExecutor(task)) : chosen;
     }

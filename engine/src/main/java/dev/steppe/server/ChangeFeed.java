@@ -43,13 +43,16 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     /** The thread inside {@link #drive}. Each thread compares it only with itself. */
     private @Nullable Thread driver;
 
-    /** {@code isInvoked}: the engine has no threads, and {@link #drive} is called by the one that drives it. */
+    /**
+     * Creates a feed. With {@code isInvoked} the engine has no threads, and the thread that drives it calls
+     * {@link #drive}.
+     */
     ChangeFeed(String name, boolean isInvoked) {
         this.name = name;
         this.isInvoked = isInvoked;
     }
 
-    /** On the apply agent. */
+    /** Adds the view to each subscription that wants it. On the apply agent. */
     @Override
     public void onView(StateView view) {
         latest = view; // Before the subscriptions are read: a new one sees this view, or is seen here.
@@ -147,7 +150,7 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         }
     }
 
-    /** Runs other code of the embedder on that thread, which like a listener cannot wait for the engine. */
+    /** Runs other code of the embedder on the driving thread. Like a listener, that code cannot wait for the engine. */
     int driving(IntSupplier work) {
         Thread outer = driver;
         driver = Thread.currentThread();
@@ -206,10 +209,10 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         private final Executor executor;
         private final BooleanSupplier wantsViews;
         private final MissedViews missed = new MissedViews();
-        /** Whether a task of it is at the executor. */
+        /** Whether the executor has a task of this subscription. */
         private final AtomicBoolean isBusy = new AtomicBoolean();
 
-        /** Adds it once the state is recovered. */
+        /** Adds the subscription to the feed once the state is recovered. */
         private volatile @Nullable CompletableFuture<Void> begin;
 
         private volatile boolean isStarted;
@@ -268,7 +271,10 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
             }
         }
 
-        /** An index beyond the view's belongs to another state. */
+        /**
+         * Calls the listener. If it has seen an index beyond the view's, that index belongs to another state, and the
+         * change begins at 0.
+         */
         private void deliver(StateView view, MissedViews.@Nullable Missed views) {
             long sinceIndex = seenIndex > view.index() ? 0 : seenIndex;
             seenIndex = view.index();

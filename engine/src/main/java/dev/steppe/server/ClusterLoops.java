@@ -22,7 +22,7 @@ final class ClusterLoops implements AutoCloseable {
         return network;
     }
 
-    /** Idempotent; after the server that uses them has ended. */
+    /** Closes the loops; call it after the server that uses them has ended. Idempotent. */
     @Override
     public synchronized void close() {
         if (!isClosed) {

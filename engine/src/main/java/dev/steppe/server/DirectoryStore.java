@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DirectoryStore {
     private static final int ATTEMPTS_MAX = 8;
-    /** Far above the ids of the server's other requests. */
+    /** The first request id of this class, far above the ids of the server's other requests. */
     private static final long FIRST_REQUEST_ID = 1L << 61;
 
     /** Changes a copy of the directory; returns the refusal, or null. May be called more than once. */
@@ -73,7 +73,7 @@ final class DirectoryStore {
         cached = new Cached(-1, 0, KnownRegions.of(config, List.of(), 0));
     }
 
-    /** As of the newest view; the same object while nothing has changed. Any thread. */
+    /** The known regions in the newest view; the same object while nothing has changed. Any thread. */
     KnownRegions known() {
         Cached last = cached;
         StateView view = published.get();
@@ -106,8 +106,8 @@ final class DirectoryStore {
     }
 
     /**
-     * Writes what {@code change} changes, and the own row if it is out of date. After {@code Accepted}, {@link #known}
-     * has the result.
+     * Writes the rows that {@code change} changes, and this region's row if it is out of date. After {@code Accepted},
+     * {@link #known} has the result.
      */
     void update(Change change, Consumer<Answer> onResponse) {
         update(change, ATTEMPTS_MAX, onResponse);
@@ -160,7 +160,7 @@ final class DirectoryStore {
         return writes;
     }
 
-    /** The own row as it should be. Only the leader renews it, as a follower's list of voters may be behind. */
+    /** This region's row as it should be. Only the leader renews it, as a follower's list of voters may be behind. */
     private FederatedRegion describe(KnownRegions known) {
         FederatedRegion own = known.own();
         List<Server> voters = voters();

@@ -67,7 +67,9 @@ final class DryRunPlanner {
      * @param entryMaxBytes the longest entry of the log
      */
     record Basis(StateView view, @Nullable QueueView queue, EngineEnvironment environment, int entryMaxBytes) {
-        /** Claims name nodes by ordinals, which hold as long as no node changes. */
+        /**
+         * The claims of waiting jobs; none if a node has changed since, because claims name nodes by their ordinals.
+         */
         Claims claims() {
             return queue != null && queue.view().nodeHash() == view.nodeHash() ? queue.claims() : Claims.NONE;
         }

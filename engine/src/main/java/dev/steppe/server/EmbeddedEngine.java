@@ -112,7 +112,7 @@ import org.jspecify.annotations.Nullable;
  * with everything that was committed before.
  */
 final class EmbeddedEngine implements Engine, Metered, WorkerHost {
-    /** Nodes that are registered by one entry of the log. */
+    /** The most nodes that one entry of the log registers. */
     private static final int NODES_TOGETHER = 256;
 
     private final RegionServer server;
@@ -169,7 +169,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         pendingRegistrations = server.pendingRegistrations();
     }
 
-    /** The same engine for the holder of {@code secret}. */
+    /** Creates a handle to {@code engine} with the rights of the token {@code secret}. */
     private EmbeddedEngine(EmbeddedEngine engine, String secret) {
         server = engine.server;
         requests = engine.requests;
@@ -229,7 +229,10 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         return registerFrom(all, 0, new EngineAnswer.Accepted(0, -1));
     }
 
-    /** Registers the nodes from {@code start} on, group after group; {@code before} answers for those before. */
+    /**
+     * Registers the nodes from {@code start} on, group after group; {@code before} is the response for the earlier
+     * nodes.
+     */
     private CompletableFuture<EngineAnswer> registerFrom(List<Node> nodes, int start, EngineAnswer before) {
         if (start >= nodes.size() || !(before instanceof EngineAnswer.Accepted)) {
             return CompletableFuture.completedFuture(before);
@@ -576,12 +579,12 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         });
     }
 
-    /** Proposes the command that {@code commandAt} makes of the wall clock's time. */
+    /** Proposes the command that {@code commandAt} builds from the wall clock's time. */
     CompletableFuture<EngineAnswer> proposeAt(LongFunction<Command> commandAt) {
         return propose(commandAt.apply(wallClock.time()));
     }
 
-    /** What {@code result} makes of the end of the job's run. */
+    /** Completes with {@code result} applied to the end of the job's run. */
     <T extends @Nullable Object> CompletableFuture<T> atEnd(JobKey job, Function<JobEnds.End, T> result) {
         Function<StateView, CompletableFuture<T>> end = view -> ends.of(
                         job, sender.require(rights -> rights.allows(Capability.READ_JOB, job.namespace()), view))
@@ -616,7 +619,10 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
                 (row, view) -> proposeChecked(server.moveRequests().moveNow(view, row, toNodeId))));
     }
 
-    /** Only a management token learns that an allocation does not exist. */
+    /**
+     * Runs {@code request} on the allocation if the token has the capability. Only a management token learns that an
+     * allocation does not exist.
+     */
     private Function<StateView, CompletableFuture<EngineAnswer>> onAllocation(
             AllocationId id,
             Capability capability,
@@ -688,7 +694,10 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         return writeAmount(KnownAmounts.delete(name));
     }
 
-    /** The leader of an older build would store the row without effect. */
+    /**
+     * Proposes the command if the region's level allows it. The leader of an older build would store the row without
+     * effect.
+     */
     private CompletableFuture<EngineAnswer> writeAmount(Command command) {
         return leader.onceCurrent(view -> view.follows(ApplyRule.AMOUNTS_STAY_KNOWN)
                 ? propose(command)
@@ -1076,7 +1085,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         return settings.callbacks() == null ? ForkJoinPool.commonPool() : callbacks;
     }
 
-    /** What planning has thrown is the reason of a refusal. */
+    /** Runs a request that plans on the current view. An exception of the planning becomes the reason of a refusal. */
     private CompletableFuture<EngineAnswer> answered(Function<StateView, CompletableFuture<EngineAnswer>> request) {
         return leader.current().thenComposeAsync(request, planners()).exceptionally(fault -> {
             Throwable cause = Objects.requireNonNullElse(fault.getCause(), fault);
@@ -1093,7 +1102,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         return first.thenCompose(answer -> answer instanceof EngineAnswer.Accepted ? next.get() : first);
     }
 
-    /** For a request whose rights were checked: the token itself may not propose the command. */
+    /** Proposes a command without the token, which itself may not propose it. The caller has checked the rights. */
     private CompletableFuture<EngineAnswer> proposeChecked(Command command) {
         return leader.send(requestId -> new GatewayMessage.Propose(requestId, command));
     }

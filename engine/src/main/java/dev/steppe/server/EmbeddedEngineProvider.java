@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates embedded engines: one server, alone without a network, or one of a cluster. */
 public final class EmbeddedEngineProvider implements EngineProvider {
-    /** Equal for all engines, so that one that was alone can become the first of a cluster. */
+    /** The cluster id of all engines, so that an engine that was alone can become the first member of a cluster. */
     private static final long CLUSTER_ID = 1;
 
     /** An engine honours the lease of an agent in its group; its own lease ends before a round can confirm it. */
@@ -36,10 +36,10 @@ public final class EmbeddedEngineProvider implements EngineProvider {
 
     private static final RaftConfig.Timing TIMING = new RaftConfig.Timing(20, 1_000, 2_000);
 
-    /** Stands in messages; it is never opened. */
+    /** The directory that messages name for a log in memory; it is never opened. */
     private static final Path NO_DIRECTORY = Path.of("(memory)");
 
-    /** The shortest segments that take the default's largest entry. */
+    /** The shortest segments that hold the largest entry of the default limits. */
     private static final RaftConfig.Limits LIMITS_IN_MEMORY = RaftConfig.Limits.SMALL;
 
     /** Snapshots only bound the memory of the log, as no follower reads it. */
@@ -121,12 +121,12 @@ public final class EmbeddedEngineProvider implements EngineProvider {
     }
 
     /**
-     * Followers learn from a heartbeat that an entry is committed, and answer their own requests only then: so it comes
-     * often. A single voter elects itself at once, and its time-outs only limit how long its disk may hang before it
-     * steps down.
+     * The Raft settings of an engine. Heartbeats are frequent, since followers learn from them that an entry is
+     * committed, and answer their own requests only then. A single voter elects itself at once, and its timeouts only
+     * limit how long its disk may hang before it steps down.
      */
     private static RaftConfig raft(EngineConfig config, int memberId, List<Member> members, boolean isJoining) {
-        // Whoever promotes a member has decided where it is.
+        // Any distance is allowed: the operator who promotes a member has chosen its location.
         RaftConfig.Options options = RaftConfig.Options.DEFAULT
                 .withVotersWithin(RaftConfig.Options.ANY_DISTANCE)
                 .withLease(NO_TRUST_IN_CLOCKS_PPM);

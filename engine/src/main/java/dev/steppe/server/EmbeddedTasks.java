@@ -28,7 +28,7 @@ final class EmbeddedTasks implements TaskQueue {
     private final EmbeddedEngine engine;
     private final Parts parts;
 
-    /** What it uses of the engine beyond the API. */
+    /** The parts of the engine that this class uses beyond the API. */
     record Parts(RegionServer server, LeaderClient leader, EngineSender sender, ChangeFeed changes, TaskJobs jobs) {}
 
     EmbeddedTasks(String namespace, EmbeddedEngine engine, Parts parts) {
@@ -46,7 +46,7 @@ final class EmbeddedTasks implements TaskQueue {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // An id only gives results, so that of a subtype serves as that of the type.
+    @SuppressWarnings("unchecked") // An id only yields results, so the id of a subtype can serve as an id of the type.
     public <O extends @Nullable Object> CompletableFuture<List<TaskId<O>>> submitAll(
             List<? extends TaskRequest<? extends O>> requests) {
         List<? extends TaskRequest<? extends O>> all = Required.list("requests", requests);
@@ -107,7 +107,7 @@ final class EmbeddedTasks implements TaskQueue {
             return response instanceof EngineAnswer.Accepted;
         }
 
-        /** The tasks behind a refused one get the same refusal, which names the cause. */
+        /** Always false, so that the tasks behind a refused task get its refusal, which names the cause. */
         @Override
         public boolean isRefused(EngineAnswer response) {
             return false;
@@ -124,7 +124,9 @@ final class EmbeddedTasks implements TaskQueue {
         return send(List.of(request));
     }
 
-    /** The level is checked here, as the leader of an older build could not decode the request. */
+    /**
+     * Sends a list of tasks. The level is checked here, as the leader of an older build could not decode the request.
+     */
     private CompletableFuture<EngineAnswer> send(List<TaskRequest<?>> list) {
         return repeating(() -> TaskJobs.areStoredIn(parts.server.view())
                 ? store(list)
@@ -144,7 +146,10 @@ final class EmbeddedTasks implements TaskQueue {
                 : CompletableFuture.completedFuture(answer));
     }
 
-    /** A task that is known was submitted before, and so is no failure, also in a state that has become full since. */
+    /**
+     * The response to a list that was refused. A known task was submitted before, so it is no failure, even if the
+     * state has become full since.
+     */
     private EngineAnswer afterRefusal(List<TaskRequest<?>> list, EngineAnswer.Refused refusal, StateView view) {
         TaskRequest<?> request = list.stream()
                 .filter(each -> !isKnown(each.id(), view))
@@ -183,7 +188,10 @@ final class EmbeddedTasks implements TaskQueue {
         return repeating(request, parts.server::isRunning);
     }
 
-    /** For a request that does no harm if it is applied twice. If one try had no answer, the whole has none. */
+    /**
+     * Retries a request that does no harm if it is applied twice. If an attempt had an unknown outcome, the result is
+     * {@code Unknown} instead of {@code Busy}.
+     */
     static CompletableFuture<EngineAnswer> repeating(
             Supplier<CompletableFuture<EngineAnswer>> request, BooleanSupplier isRunning) {
         AtomicReference<EngineAnswer> ifBusy = new AtomicReference<>(new EngineAnswer.Busy());
@@ -228,7 +236,7 @@ final class EmbeddedTasks implements TaskQueue {
                         : repeating(() -> engine.stop(key)).thenApply(EmbeddedTasks::hasStopped));
     }
 
-    /** The task may have ended, and have been collected, since it was read. */
+    /** Whether the stop was accepted; false if the task has ended, and has been collected, since it was read. */
     private static boolean hasStopped(EngineAnswer answer) {
         if (answer instanceof EngineAnswer.Refused refused && refused.code() == RefusalCode.JOB_NOT_FOUND) {
             return false;

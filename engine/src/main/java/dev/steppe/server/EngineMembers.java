@@ -12,7 +12,7 @@ final class EngineMembers {
 
     private EngineMembers() {}
 
-    /** Empty if the response is not a list of members. */
+    /** The members in the response; empty if it is not a list of members. */
     static Optional<List<ClusterMember>> of(GatewayMessage.Answer response, RegionServer server) {
         return response instanceof GatewayMessage.Members members
                 ? Optional.of(members.members().stream()

@@ -20,8 +20,8 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of an engine: all of them for the process that opened it, and for the holder of a token those that
- * the {@link Authorizer} allows. The token is resolved anew for each request. Thread-safe.
+ * Sends the requests of an engine. The process that opened the engine may send any request, and the holder of a token
+ * only those that the {@link Authorizer} allows. The token is resolved anew for each request. Thread-safe.
  */
 final class EngineSender {
     static final Refusal DENIAL = Refusal.of(RefusalCode.PERMISSION_DENIED);
@@ -31,7 +31,7 @@ final class EngineSender {
     private final LeaderClient leader;
     private final EpochClock wallClock;
     private final RightsCache cache;
-    /** Null without a token, empty for the anonymous token. */
+    /** The hash of the token's secret; null without a token, and empty for the anonymous token. */
     private final @Nullable String secretHash;
 
     EngineSender(RegionServer server, LeaderClient leader, EpochClock wallClock) {
@@ -42,7 +42,7 @@ final class EngineSender {
         secretHash = null;
     }
 
-    /** The same for the holder of {@code secret}. */
+    /** Creates a sender like {@code other} with the rights of the token {@code secret}. */
     EngineSender(EngineSender other, String secret) {
         server = other.server;
         leader = other.leader;
@@ -75,7 +75,7 @@ final class EngineSender {
         return require(isSufficient, leader.recovery().view());
     }
 
-    /** The same for a given view. */
+    /** Returns {@code view}; throws {@link SecurityException} unless the rights in it suffice. */
     StateView require(Predicate<Rights> isSufficient, StateView view) {
         if (!isSufficient.test(rights(view))) {
             throw new SecurityException(DENIED);
@@ -92,7 +92,10 @@ final class EngineSender {
         return new Authorizer().authorize(Principal.token(rights(view)), request.apply(0), view);
     }
 
-    /** A token is checked against all that was committed before the call, so a deleted token changes nothing more. */
+    /**
+     * Sends a request. A token is checked against all that was committed before the call, so a deleted token changes
+     * nothing more.
+     */
     CompletableFuture<EngineAnswer> send(LongFunction<Ask> request) {
         return hasToken() ? onceCurrent(view -> sendIfAllowed(request, view)) : leader.send(request);
     }
@@ -104,7 +107,7 @@ final class EngineSender {
                 : CompletableFuture.completedFuture(EngineAnswer.Refused.of(refusal));
     }
 
-    /** Other regions check the token as well. */
+    /** Adds the token to the request, since other regions check it as well. */
     private LongFunction<Ask> withToken(LongFunction<Ask> request, StateView view) {
         Rights rights = rights(view);
         return requestId -> GatewayMessage.WithToken.of(rights, request.apply(requestId));
@@ -114,13 +117,19 @@ final class EngineSender {
         return send(requestId -> new GatewayMessage.Propose(requestId, command));
     }
 
-    /** For a request that depends on the state, whose refusals must not show that state to others. */
+    /**
+     * Sends a request that depends on the state, if the rights suffice. They are checked first, so that its refusals do
+     * not reveal the state to other callers.
+     */
     CompletableFuture<EngineAnswer> onceCurrentIf(
             Predicate<Rights> isSufficient, Function<StateView, CompletableFuture<EngineAnswer>> request) {
         return onceCurrent(view -> isSufficient.test(rights(view)) ? request.apply(view) : denied());
     }
 
-    /** An unknown token is waited for briefly, as it may be on its way from the authoritative region. */
+    /**
+     * Runs {@code request} on a current view. It waits briefly for an unknown token, which may be on its way from the
+     * authoritative region.
+     */
     private CompletableFuture<EngineAnswer> onceCurrent(Function<StateView, CompletableFuture<EngineAnswer>> request) {
         return leader.onceCurrent(view -> server.authority().isElsewhere() && !knowsToken(view)
                 ? leader.soon(this::knowsToken).thenCompose(request)

@@ -98,7 +98,10 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         return directory;
     }
 
-    /** A server of an unknown region may request a join; its link carries nothing else until it is admitted. */
+    /**
+     * Why the peer may not connect; empty if it may. A server of an unknown region may request a join; its link carries
+     * nothing else until it is admitted.
+     */
     private Optional<String> refusalOf(PeerIdentity self, String peerRegion, PeerRole role) {
         boolean known = config.lanes().regions().stream()
                 .anyMatch(region -> region.region().equals(peerRegion));
@@ -149,7 +152,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
         return link.peer().role() == PeerRole.SERVER && !isMember(link);
     }
 
-    /** On the leader agent. */
+    /** Sends a response, unless a fault has stopped the server. On the leader agent. */
     private void respond(Link link, GatewayMessage.Answer response) {
         if (!failStop.isStopped()) {
             responses.send(link, response);

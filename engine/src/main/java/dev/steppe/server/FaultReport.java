@@ -7,7 +7,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Tells a server's listener of its fault once: when the server has ended, or when that takes too long. Any thread. */
+/**
+ * Reports a server's fault to its listener once: when the server has ended, or when that takes too long. Any thread.
+ */
 final class FaultReport {
     /** How long the listener waits for the threads to end: one of them may hang in a device. */
     private static final long END_WAIT_MS = 1_000;

@@ -13,17 +13,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the forecasts of one server on the threads that request them, and keeps the answers of the last. It makes one
- * at a time, since each copies the live allocations. Any thread.
+ * Makes the forecasts of one server on the threads that request them, and caches the last forecast. It makes one at a
+ * time, since each copies the live allocations. Any thread.
  */
 final class Forecasts {
-    /** While an allocation is overdue, each forecast differs from the last only by the time between them. */
+    /**
+     * The shortest time for which a forecast is reused. While an allocation is overdue, each forecast differs from the
+     * last only by the time between them.
+     */
     private static final long REUSE_MIN_MS = 1_000;
 
     private final Supplier<Planner> planners;
     private @Nullable Made last;
 
-    /** Has no view, which would keep old pages of the state alive. {@code claimsIndex} is -1 without a leader's. */
+    /**
+     * A cached forecast. It holds no view, which would keep old pages of the state alive. {@code claimsIndex} is -1
+     * without a leader's claims.
+     */
     private record Made(long index, long claimsIndex, long untilMs, StartForecast forecast) {}
 
     /** {@code planners} supplies a new planner for each forecast. */
@@ -31,7 +37,10 @@ final class Forecasts {
         this.planners = planners;
     }
 
-    /** For a report of {@code view} at log time {@code nowMs}; {@code leaders} is null unless this server leads. */
+    /**
+     * The forecaster for a report of {@code view} at log time {@code nowMs}; {@code leaders} is null unless this server
+     * leads.
+     */
     QueueReport.Forecaster of(StateView view, @Nullable QueueView leaders, long nowMs) {
         return new QueueReport.Forecaster() {
             @Override
@@ -57,7 +66,7 @@ final class Forecasts {
         if (known != null && isCurrent && known.forecast.covers(wanted)) {
             return known.forecast;
         }
-        // Who asks for a second job of the same view is likely to ask for more.
+        // A caller that asks about a second job of the same view is likely to ask about more.
         StartForecast forecast = StartForecast.of(
                 new StartForecast.Basis(view, leaders, planners.get(), nowMs), jobs, isCurrent ? null : wanted);
         last = new Made(view.index(), claimsIndex, Math.max(forecast.validUntilMs(), nowMs + REUSE_MIN_MS), forecast);

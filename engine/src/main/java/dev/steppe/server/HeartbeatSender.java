@@ -55,13 +55,16 @@ final class HeartbeatSender {
                 : EngineAnswer.Refused.of(CommandRules.notRegistered(nodeIds));
     }
 
-    /** In this order: a registration is answered after its node is in the view. */
+    /**
+     * Whether the node is being registered, or is in the view. The order of the checks matters: a registration is
+     * answered after its node is in the view.
+     */
     private boolean isKnown(String nodeId) {
         return server.pendingRegistrations().has(nodeId)
                 || leader.recovery().viewNow().node(nodeId) != null;
     }
 
-    /** A heartbeat is sent even without a leader: it counts if one is elected in time. */
+    /** Forwards a heartbeat to the leader. It is sent even without a leader, and counts if one is elected in time. */
     private EngineAnswer forward(String nodeId, LongFunction<Ask> beat) {
         long nowNs = SystemClocks.nano().nanoTime();
         long sinceNs = unansweredSinceNs.compareAndExchange(NONE, nowNs);

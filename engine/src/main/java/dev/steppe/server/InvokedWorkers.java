@@ -55,7 +55,7 @@ final class InvokedWorkers {
         private final Function<SessionRequest, CompletableFuture<SessionResponse>> engine;
         private @Nullable Worker worker;
         private CompletableFuture<Void> ended = new CompletableFuture<>();
-        /** Null unless the worker awaits a response. */
+        /** The open call; null unless the worker awaits a response. */
         private @Nullable Call call;
 
         private CompletableFuture<SessionResponse> answer = new CompletableFuture<>();
@@ -100,7 +100,10 @@ final class InvokedWorkers {
             return hasAsked || hasWorked;
         }
 
-        /** Returns whether it has asked again, which spares the worker the pause after a failed call. */
+        /**
+         * Delivers the response, holds it back, or calls the engine again. Returns whether it has called again, which
+         * spares the worker the pause after a failed call.
+         */
         private boolean deliverOrAskAgain(Call open, SessionResponse response) {
             boolean hasChanged = stateIndex.getAsLong() != askedIndex;
             boolean isBusy = response.status() == WorkerResponse.Status.BUSY;

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the futures of those who wait for the end of a job. Follows the changes from its first use on. Thread-safe.
+ * Completes the futures that wait for the end of a job. Follows the changes from its first use on. Thread-safe.
  *
  * <p>The entry that ends a run writes a row of {@link RunOutcomes}, so a job is read only when that row changes. A job
  * that gets no such row, such as a service, is read whenever any of its rows changes.
@@ -34,7 +34,7 @@ final class JobEnds {
     private final Set<JobKey> withoutOutcome = new HashSet<>();
 
     private boolean isFollowing; // guarded by this
-    /** For the apply agent, which takes no lock. Written under this. */
+    /** Whether any future waits, so that the apply agent needs no lock. Written under this. */
     private volatile boolean isAnyWaiting;
 
     /** Views before {@code sinceIndex} may lack the job, or show the end of its earlier run. */
@@ -50,7 +50,7 @@ final class JobEnds {
         long _ = requests.open(this::cancelAll);
     }
 
-    /** {@code current} has all that was committed before the call. */
+    /** The future of the job's end. {@code current} has all that was committed before the call. */
     CompletableFuture<End> of(JobKey job, StateView current) {
         CompletableFuture<End> future = new CompletableFuture<>();
         synchronized (this) {
@@ -101,7 +101,7 @@ final class JobEnds {
         if (progress == null && job != null) {
             boolean getsOutcome = view.follows(ApplyRule.RUNS_HAVE_OUTCOMES) && RunOutcomes.isFor(job);
             if (!getsOutcome && followAllRows(key)) {
-                check(key, changes.newest(server.view())); // A view in between has passed this job by.
+                check(key, changes.newest(server.view())); // A view in between was not checked for this job.
             }
             return;
         } else if (progress == null && Backlog.hasTask(view, key)) {
@@ -112,7 +112,7 @@ final class JobEnds {
         }
     }
 
-    /** Returns whether only the outcome of the job was followed so far. */
+    /** Follows all rows of the job from now on; returns whether only its outcome was followed so far. */
     private synchronized boolean followAllRows(JobKey key) {
         return waiting.containsKey(key) && withoutOutcome.add(key);
     }

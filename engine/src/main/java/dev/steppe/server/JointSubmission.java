@@ -27,22 +27,24 @@ import org.jspecify.annotations.Nullable;
  * @param <A> the response to one job
  */
 public final class JointSubmission<A> {
-    /** Jobs that are under way at a time, so that one submission does not fill the queues of the leader. */
+    /** The most jobs in flight at a time, so that one submission does not fill the queues of the leader. */
     private static final int OPEN_MAX = 256;
 
     private final List<Step> steps;
     private final Sender<A> sender;
-    /** By position, the positions of the steps that it awaits. */
+    /** For each step, the positions of the steps that it awaits. */
     private final List<List<Integer>> awaited = new ArrayList<>();
-    /** By position; null until it is sent or refused. */
+    /** The response of each step; null until the step is sent or refused. */
     private final List<@Nullable CompletableFuture<A>> responses;
-    /** By position, how many of the steps that it awaits have no response yet. */
+    /** For each step, how many of the steps that it awaits have no response yet. */
     private final int[] openCounts;
 
     private final List<List<Integer>> dependents = new ArrayList<>();
     private final ArrayDeque<Integer> ready = new ArrayDeque<>();
 
-    /** What the order needs of one job. An invalid job is a step too, so that its dependents are not sent. */
+    /**
+     * A job and the ids of the jobs that it awaits. An invalid job is a step too, so that its dependents are not sent.
+     */
     public record Step(JobKey job, List<String> awaitedIds) {
         public static Step of(Job job) {
             return new Step(job.key(), Dependency.allOf(job));
@@ -90,7 +92,7 @@ public final class JointSubmission<A> {
         return new JointSubmission<>(steps, sender).submitRest();
     }
 
-    /** A job that awaits itself is sent, and refused as invalid. */
+    /** Links a step to the steps that it awaits. A job that awaits itself is sent, and refused as invalid. */
     private void link(int position, Map<JobKey, List<Integer>> positions) {
         JobKey job = steps.get(position).job();
         List<Integer> earlier = new ArrayList<>();
@@ -129,8 +131,9 @@ public final class JointSubmission<A> {
     }
 
     /**
-     * The steps that become ready here are sent with a later part, when this part has its responses. Each dependency
-     * costs two rows, so a part also ends by their number: other requests wait behind it in the log.
+     * Sends a part of the ready steps. The steps that become ready here are sent with a later part, when this part has
+     * its responses. Each dependency costs two rows, so their number also limits a part: other requests wait behind it
+     * in the log.
      */
     private List<CompletableFuture<A>> submitPart() {
         List<CompletableFuture<A>> part = new ArrayList<>();
@@ -171,7 +174,10 @@ public final class JointSubmission<A> {
         return Objects.requireNonNull(responses.get(position)).join();
     }
 
-    /** Each step that never became ready awaits another such step. Follows these up to a cycle, or a refused step. */
+    /**
+     * Refuses a step that never became ready. Each such step awaits another such step, so this follows the chain up to
+     * a cycle or a refused step, and refuses all steps on it.
+     */
     private void refuseCycleBefore(int first) {
         Set<Integer> path = new LinkedHashSet<>();
         int position = first;

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * row. Immutable.
  *
  * @param stored the rows as the state has them
- * @param rows those of them that can be read, by name
- * @param own null until this cluster has described itself: a row from before a restore describes its predecessor
+ * @param rows the readable rows, by name
+ * @param own this region's row; null until this cluster has described itself: a row from before a restore describes its
+ *     predecessor
  * @param others the servers of each other region that belongs to the federation
  */
 record KnownRegions(
@@ -27,7 +28,7 @@ record KnownRegions(
         @Nullable FederatedRegion own,
         SortedMap<String, List<Server>> others) {
 
-    /** {@code restoreIndex}: where a snapshot was last restored; 0 = never. */
+    /** Reads the stored rows. {@code restoreIndex} is the index at which a snapshot was last restored; 0 if never. */
     static KnownRegions of(ServerConfig config, List<KeyValue> stored, long restoreIndex) {
         SortedMap<String, List<Server>> others = new TreeMap<>();
         for (RegionLane region : config.lanes().regions()) {
@@ -54,7 +55,7 @@ record KnownRegions(
                 stored, Collections.unmodifiableSortedMap(rows), own, Collections.unmodifiableSortedMap(others));
     }
 
-    /** Null for a damaged row, which the next gossip replaces. */
+    /** Decodes a row; null for a damaged row, which the next gossip replaces. */
     private static @Nullable FederatedRegion decode(KeyValue value) {
         try {
             FederatedRegion row = FederatedRegion.TABLE.decode(value);
@@ -75,13 +76,16 @@ record KnownRegions(
                 .toList();
     }
 
-    /** Whether a server that claims to be of that cluster speaks for {@code region}; 0 = it has made no claim. */
+    /**
+     * Whether a server that claims to be of cluster {@code clusterId} may act for {@code region}; 0 if it has made no
+     * claim.
+     */
     boolean admits(String region, long clusterId) {
         FederatedRegion row = rows.get(region);
         return others.containsKey(region) && (row == null || row.identity().id() == clusterId);
     }
 
-    /** What other regions are sent. */
+    /** The rows that are sent to other regions. */
     List<FederatedRegion> all() {
         return List.copyOf(rows.values());
     }

@@ -65,7 +65,7 @@ final class LeaderClient {
         this.completions = completions;
     }
 
-    /** The same client, whose futures complete on that executor instead of among the embedder's callbacks. */
+    /** A copy of this client whose futures complete on {@code executor} instead of among the embedder's callbacks. */
     LeaderClient completingOn(Executor executor) {
         return new LeaderClient(this, executor);
     }
@@ -75,7 +75,7 @@ final class LeaderClient {
         return new GuardedFuture<>(guard);
     }
 
-    /** The same, already complete; the stages that depend on it may not be. */
+    /** A completed future that may be handed to the embedder; the stages that depend on it may not be complete. */
     private <T> CompletableFuture<T> completed(T result) {
         CompletableFuture<T> future = newFuture();
         future.complete(result);
@@ -88,7 +88,7 @@ final class LeaderClient {
         return future;
     }
 
-    /** The same for a request that the server has already taken. */
+    /** The embedder's future for a request that the server has already accepted. */
     CompletableFuture<EngineAnswer> await(CompletableFuture<Answer> response) {
         CompletableFuture<EngineAnswer> future = newFuture();
         var _ = response.thenAccept(completing(future));
@@ -106,7 +106,10 @@ final class LeaderClient {
         };
     }
 
-    /** What {@code result} finds in the response; cancelled with the reason if that is nothing, or the engine ends. */
+    /**
+     * Sends a request, and completes with the value that {@code result} extracts from the response. The future is
+     * cancelled with the reason if there is no value, or the engine ends.
+     */
     <T> CompletableFuture<T> read(LongFunction<Ask> message, Function<Answer, Optional<T>> result) {
         CompletableFuture<T> future = newFuture();
         long requestId = requests.open(reason -> cancel(future, reason));
@@ -126,7 +129,7 @@ final class LeaderClient {
         completions.execute(() -> future.completeExceptionally(new CancellationException(reason)));
     }
 
-    /** Sends a request whose response does not matter; false if it was not taken. */
+    /** Sends a request whose response does not matter; false if the server did not accept it. */
     boolean isTaken(LongFunction<Ask> message) {
         CompletableFuture<Answer> response = server.request(message);
         return !response.isDone()
@@ -148,7 +151,7 @@ final class LeaderClient {
                 : read(GatewayMessage.Read::new, this::viewAfter);
     }
 
-    /** The same, and repeated for up to ten seconds: a read fails at once if its leader dies. */
+    /** Like {@link #current}, but retried for up to ten seconds: a read fails at once if its leader dies. */
     CompletableFuture<StateView> currentAcrossElections() {
         return currentUntil(System.nanoTime() + ELECTION_WAIT_NS);
     }
@@ -168,7 +171,7 @@ final class LeaderClient {
         return isCurrentAfter(response) ? Optional.of(server.view()) : Optional.empty();
     }
 
-    /** For the response to a {@code Read}. */
+    /** Whether the response to a {@code Read} proves that the view is current, which also confirms the recovery. */
     private boolean isCurrentAfter(Answer response) {
         boolean isCurrent = response instanceof GatewayMessage.Accepted;
         if (isCurrent) {
@@ -178,8 +181,8 @@ final class LeaderClient {
     }
 
     /**
-     * The same, however long there is no leader; cancelled if the engine ends before its recovery. May complete on an
-     * agent, so it is not for the embedder.
+     * Like {@link #current}, but waits for a leader without a limit; cancelled if the engine ends before its recovery.
+     * May complete on an agent, so it is not for the embedder.
      */
     CompletableFuture<StateView> untilCurrent() {
         if (isAlone && server.hasLed()) {
@@ -271,13 +274,13 @@ final class LeaderClient {
         return server.isRunning() ? new EngineAnswer.Busy() : new EngineAnswer.Unknown(endReason());
     }
 
-    /** The same for a dry run, which has no other way to fail. */
+    /** The refusal of a dry run by an engine that is busy or has ended; a dry run has no other way to fail. */
     DryRun notPlanned() {
         return DryRun.refused(
                 Refusal.of(server.isRunning() ? RefusalCode.ENGINE_BUSY : RefusalCode.ENGINE_ENDED, busyReason()));
     }
 
-    /** Why a request was not taken. */
+    /** Why the server did not accept a request. */
     String busyReason() {
         if (!server.isRunning()) {
             return endReason();

@@ -39,7 +39,7 @@ final class ManualRetry {
                 : "it has not failed, and no drain has ended it";
     }
 
-    /** For an allocation without an {@link #obstacle}. */
+    /** The command that retries an allocation without an {@link #obstacle}. */
     static Command command(Allocation row, StateView view) {
         JobVersion job = view.job(row.slot().job());
         boolean isDrained = row.isServerTerminal() && (job == null || !Losses.isGivenUp(job, row));

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * dropped, so that a listener that never returns costs no more memory.
  */
 final class MissedViews {
-    /** About 10 MB of references and ids. */
+    /** The most changed rows whose journals are kept: about 10 MB of references and ids. */
     static final int ROWS_MAX = 1 << 18;
 
     private final AtomicReference<@Nullable Missed> missed = new AtomicReference<>();
@@ -38,7 +38,7 @@ final class MissedViews {
         return missed.getAndSet(null);
     }
 
-    /** On the apply agent. */
+    /** Adds a view. On the apply agent. */
     void add(StateView view) {
         Missed before;
         do {

@@ -49,7 +49,7 @@ final class Recovery {
         return storedIndex > 1;
     }
 
-    /** The view has an entry, or has passed a read index, of a time after the opening. */
+    /** Confirms the recovery: the view has an entry, or has passed a read index, from after the opening. */
     void confirm() {
         isConfirmed = true;
     }
@@ -64,7 +64,7 @@ final class Recovery {
         return isDone() ? server.view() : EMPTY;
     }
 
-    /** The same after {@link #await}. */
+    /** Calls {@link #await}, and then returns {@link #viewNow}. */
     StateView view() {
         await();
         boolean hidesState = !isDone() && hasStoredCommands() && server.isRunning() && !server.isInvoked();
@@ -109,7 +109,7 @@ final class Recovery {
         return nowNs - deadlineNs < 0;
     }
 
-    /** One duty cycle of an invoked engine; after a restart, as many as replay its log. */
+    /** Runs one duty cycle of an invoked engine; after a restart, as many cycles as the replay of its log needs. */
     int doWork() {
         if (isDone() || !hasStoredCommands()) {
             return server.doWork();

@@ -62,7 +62,10 @@ final class RegionDiscovery {
         return clockMs.getAsLong();
     }
 
-    /** Called several times a second. A region that knows no other writes and sends nothing. */
+    /**
+     * Does the periodic work; called several times a second. A region that knows no other region writes and sends
+     * nothing.
+     */
     @SuppressWarnings("ReferenceEquality") // The store returns the same object while nothing has changed.
     void onTime(long nowMs) {
         KnownRegions known = store.known();
@@ -184,7 +187,7 @@ final class RegionDiscovery {
         return merge.merge(sender(region, rows), rows, isByOperator ? Cause.OPERATOR_JOIN : Cause.CONFIGURED_JOIN);
     }
 
-    /** Records that a region has left. The others learn of it by gossip, and the region itself when it sends some. */
+    /** Records that a region has left. The others learn of it by gossip, and the region itself when it sends gossip. */
     void remove(String region, Consumer<Answer> onResponse) {
         store.updateNewest(
                 merge -> {

@@ -21,8 +21,8 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The membership of one server's region in its federation: the way in to {@link RegionPeers}, {@link RegionDiscovery}
- * and {@link RegionJoins}. Owned by the leader agent, except where a method says otherwise.
+ * The membership of one server's region in its federation: the entry point to {@link RegionPeers},
+ * {@link RegionDiscovery} and {@link RegionJoins}. Owned by the leader agent, except where a method states otherwise.
  */
 final class RegionFederation {
     private static final long TICK_MS = 100;
@@ -57,7 +57,7 @@ final class RegionFederation {
         peers.open(listeners);
     }
 
-    /** Returns whether work was due. */
+    /** Does the periodic work; returns whether it was due. */
     boolean onTime(long clockMs) {
         boolean isDue = isEnabled && clockMs >= tickDueMs;
         if (isDue) {
@@ -95,28 +95,29 @@ final class RegionFederation {
         discovery.remove(region, onResponse);
     }
 
-    /** Any thread. */
+    /** The other regions with their servers. Any thread. */
     SortedMap<String, List<RegionMember>> regions() {
         return peers.regions();
     }
 
-    /** Whether the link speaks for its region. Any thread. */
+    /** Whether the link may act for its region. Any thread. */
     boolean isAdmitted(Link link) {
         return peers.isAdmitted(link);
     }
 
-    /** On the transport's thread. */
+    /** Notes a new link. On the transport's thread. */
     void onUp(Link link) {
         peers.onUp(link);
     }
 
-    /** On the transport's thread. */
+    /** Forgets a link that has ended. On the transport's thread. */
     void onDown(Link link) {
         peers.onDown(link);
     }
 
     /**
-     * On the transport's thread. If the leader agent is overloaded the message is dropped, and its sender repeats it.
+     * Handles a message, on the transport's thread. If the leader agent is overloaded the message is dropped, and its
+     * sender repeats it.
      */
     void onMessage(Link link, DirectoryMessage message) {
         if (message instanceof DirectoryMessage.Hello hello) {

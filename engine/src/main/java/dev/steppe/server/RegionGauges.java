@@ -93,7 +93,7 @@ public final class RegionGauges {
         return addRows(view, countRows(view, statusOf));
     }
 
-    /** The same with the result of {@link #countRows}; reads only the nodes. */
+    /** Adds how many rows are in each status, given the result of {@link #countRows}; reads only the nodes. */
     public RegionGauges addRows(StateView view, Map<Enum<?>, Integer> rowCounts) {
         Map<Enum<?>, Integer> nodeCounts = new HashMap<>();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
@@ -134,7 +134,7 @@ public final class RegionGauges {
     }
 
     /**
-     * Adds the sums of the default node pool, and of each other one in which jobs wait.
+     * Adds the sums of the default node pool, and of each other pool in which jobs wait.
      *
      * @param nowMs wall clock
      */
@@ -183,7 +183,7 @@ public final class RegionGauges {
         return this;
     }
 
-    /** Ordered by name, since Prometheus wants the lines of a name together. */
+    /** The gauges, ordered by name, since Prometheus needs the lines of a name together. */
     public List<Gauge> toList() {
         return gauges.stream().sorted(Comparator.comparing(Gauge::name)).toList();
     }

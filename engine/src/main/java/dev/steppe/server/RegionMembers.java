@@ -65,8 +65,9 @@ record RegionMembers(
     }
 
     /**
-     * As configured in the lanes. Otherwise the port after its Raft port, both as the log has it and as the server was
-     * configured: it may have moved. Empty for a member that is unknown.
+     * The addresses at which a member accepts requests, as configured in the lanes. Without such a setting, the port
+     * after its Raft port, both as the log has it and as the server was configured: the member may have moved. Empty
+     * for an unknown member.
      */
     private List<String> addressesOf(int memberId) {
         for (RegionLane region : config.lanes().regions()) {

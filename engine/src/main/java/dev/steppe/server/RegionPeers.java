@@ -29,12 +29,12 @@ import java.util.function.Supplier;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * The links with servers of other regions: whom this server dials, and which links speak for their region. A link of a
- * region that is unknown or has left, or of a second cluster with a known name, carries nothing but
+ * The links with servers of other regions: whom this server dials, and which links may act for their region. A link of
+ * a region that is unknown or has left, or of a second cluster with a known name, carries nothing but
  * {@link DirectoryMessage}s. Owned by the leader agent, except where a method says otherwise.
  */
 final class RegionPeers {
-    /** What both ends of a link have said in their {@link DirectoryMessage.Hello}; 0 = nothing. */
+    /** The cluster ids that both ends of a link have sent in their {@link DirectoryMessage.Hello}; 0 if none yet. */
     private static final class Claims {
         private volatile long received;
         private long sent;
@@ -114,17 +114,17 @@ final class RegionPeers {
         return PeerPolicy.member(peer.memberId(), regionPolicy);
     }
 
-    /** On the transport's thread. */
+    /** Notes a new link. On the transport's thread. */
     void onUp(Link link) {
         links.put(link, new Claims());
     }
 
-    /** On the transport's thread. */
+    /** Forgets a link that has ended. On the transport's thread. */
     void onDown(Link link) {
         links.remove(link);
     }
 
-    /** On the transport's thread, so that the claim holds for the next frame. */
+    /** Records the peer's cluster id. On the transport's thread, so that the claim holds for the next frame. */
     void onHello(Link link, DirectoryMessage.Hello hello) {
         Claims claims = links.get(link);
         if (claims != null) {
@@ -132,7 +132,7 @@ final class RegionPeers {
         }
     }
 
-    /** Whether the link speaks for its region. Any thread. */
+    /** Whether the link may act for its region. Any thread. */
     boolean isAdmitted(Link link) {
         Claims claims = links.get(link);
         return claims != null && store.known().admits(link.peer().region(), claims.received);
@@ -168,7 +168,7 @@ final class RegionPeers {
         return Collections.unmodifiableSortedMap(regions);
     }
 
-    /** Names the own cluster on every link that has not been told yet; returns whether there was such a link. */
+    /** Sends this cluster's id on every link that has not received it yet; returns whether there was such a link. */
     boolean greet() {
         FederatedRegion own = store.known().own();
         boolean hasGreeted = false;
@@ -194,7 +194,7 @@ final class RegionPeers {
         }
     }
 
-    /** Sends nothing to a build that could not read it. */
+    /** Sends a message, unless the peer's build could not read it. */
     void send(Link link, DirectoryMessage message) {
         if (link.peerLevel() >= DirectoryMessage.LEVEL && !failStop.isStopped()) {
             int lengthBytes = DirectoryMessageCodec.encode(message, scratch);

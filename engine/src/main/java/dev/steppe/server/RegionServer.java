@@ -144,7 +144,7 @@ public final class RegionServer implements AutoCloseable {
         return open(config, ServerTuning.NONE, world);
     }
 
-    /** The same for the server of an agent. */
+    /** Opens the server of an agent, like {@link #open(ServerConfig, ServerWorld)} but with its tuning. */
     @Internal
     public static RegionServer open(ServerConfig config, ServerTuning tuning, ServerWorld world) throws OperatingFault {
         return open(config, tuning, world, (fault, isReleased) -> {});
@@ -253,9 +253,9 @@ public final class RegionServer implements AutoCloseable {
     }
 
     /**
-     * What the submission of {@code job} would do in this region, planned on the newest state without any effect. Of a
-     * job of several regions this is the part of this region. Plans on the calling thread, and reads every node for
-     * each group.
+     * What the submission of {@code job} would do in this region, planned on the newest state without any effect. For a
+     * job of several regions, it plans this region's part. Plans on the calling thread, and reads every node for each
+     * group.
      */
     public DryRun explain(Job job) {
         return DryRunPlanner.planIn(region, Required.value("job", job), dryRunBasis(view()));
@@ -299,7 +299,10 @@ public final class RegionServer implements AutoCloseable {
         return QueueReport.of(view, queueView());
     }
 
-    /** One job of {@link #queue()}, for less work; empty if it does not wait. Any thread. */
+    /**
+     * The entry of one job in {@link #queue()}, which is cheaper than the whole queue; empty if the job does not wait.
+     * Any thread.
+     */
     public Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
         StateView view = view();
         QueueView leaders = queueView();
@@ -339,7 +342,7 @@ public final class RegionServer implements AutoCloseable {
         return heartbeats == null ? 0 : heartbeats.ttlMs(view());
     }
 
-    /** Null if nodes never time out. */
+    /** The settings of heartbeats; null if nodes never time out. */
     @Nullable
     HeartbeatConfig heartbeatConfig() {
         return tuning.heartbeatConfig(work);
@@ -357,7 +360,7 @@ public final class RegionServer implements AutoCloseable {
         return tuning;
     }
 
-    /** For lookups only; null if this server keeps no history. */
+    /** The archive, for lookups only; null if this server keeps no history. */
     @Internal
     public @Nullable Archive archive() {
         return parts.archive();
@@ -421,9 +424,9 @@ public final class RegionServer implements AutoCloseable {
      * {@code Command.OfOperator}. Any other command is refused with a message, and a follower answers
      * {@code NotLeader}; {@link #request} finds the leader.
      *
-     * <p>False means back-pressure, or that this server has ended: the request was not taken, and {@code onResponse} is
-     * not called. Otherwise it is called once, on an agent of this server or on the thread that ends it; after a fault
-     * with {@code Unknown} and the reason. It must not block, nor close this server; what it throws is logged.
+     * <p>False means back-pressure, or that this server has ended: the request was not accepted, and {@code onResponse}
+     * is not called. Otherwise it is called once, on an agent of this server or on the thread that ends it; after a
+     * fault with {@code Unknown} and the reason. It must not block, nor close this server; what it throws is logged.
      */
     public boolean ask(Ask request, Consumer<Answer> onResponse) {
         Required.value("ask", request);
@@ -456,7 +459,7 @@ public final class RegionServer implements AutoCloseable {
         return answered;
     }
 
-    /** The same; {@code onResponse} is called in any case. */
+    /** Sends a request like {@link #request(LongFunction)}; {@code onResponse} is called in any case. */
     void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
         long requestId = nextRequestId.getAndIncrement();
         Ask made = request.apply(requestId);
@@ -508,7 +511,7 @@ public final class RegionServer implements AutoCloseable {
     private boolean post(
             long requestId, Consumer<Answer> onResponse, Function<Consumer<Answer>, LeaderMessage.External> message) {
         Consumer<Answer> open = openRequests.open(requestId, onResponse);
-        // If it is gone already, it was answered by the end of the server.
+        // A request that cannot be withdrawn was already answered when the server ended.
         return post(message.apply(open)) || !openRequests.withdraw(open);
     }
 
@@ -601,13 +604,16 @@ public final class RegionServer implements AutoCloseable {
         faultReport.send(true);
     }
 
-    /** Before {@link #close}: hands over, and for {@code lingerMs} still responds to what followers had sent here. */
+    /**
+     * Hands the leadership over before {@link #close}, and for {@code lingerMs} still responds to requests that
+     * followers had sent here.
+     */
     @Internal
     public void stepDown(long lingerMs) {
         parts.stepDown(host, new AgentHost.Limit(clock, lingerMs * 1_000_000));
     }
 
-    /** A second caller waits until the first has released everything. */
+    /** Releases everything that the server holds. A second caller waits until the first has finished. */
     private synchronized void release() {
         if (!isReleased) {
             isReleased = true;
@@ -634,7 +640,10 @@ public final class RegionServer implements AutoCloseable {
         openRequests.respondToAll(() -> closeAnyway(parts.leader()::end));
     }
 
-    /** The faulting thread cannot wait for its own end: a new thread ends the server, or else the invoking thread. */
+    /**
+     * Ends the server after a fault. The faulting thread cannot wait for its own end, so a new thread does that, or the
+     * driving thread in the invoked layout.
+     */
     private void onFault(HaltSwitch.Halt fault) {
         if (work.layout() == ThreadLayout.INVOKED) {
             return;

@@ -25,7 +25,7 @@ final class Reports {
                 .withMessage(report.message());
     }
 
-    /** Has only the fields that a region at the level of {@code view} stores. */
+    /** The item for a worker's report, with only the fields that a region at the level of {@code view} stores. */
     static ReportItem itemOf(WorkReport report, StateView view) {
         Outcome outcome = report.outcome();
         ReportItem item = outcome != null
@@ -48,7 +48,8 @@ final class Reports {
         }
         int end = Math.min(text.length(), ReportItem.PROGRESS_MAX_CHARS);
         end -= end < text.length() && Character.isSurrogatePair(text.charAt(end - 1), text.charAt(end)) ? 1 : 0;
-        // The log has UTF-8, in which half of a pair would come back as another character, and so stay news.
+        // The log has UTF-8, in which half of a surrogate pair would come back as another character, and so always
+        // count as a change.
         return new String(text.substring(0, end).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 

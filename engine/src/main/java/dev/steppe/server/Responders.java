@@ -22,7 +22,7 @@ final class Responders implements Executor {
     private static final long END_WAIT_MS = 1_000;
 
     private final Callbacks callbacks;
-    /** Its queue has at most a few steps for each open call. */
+    /** The pool of an engine with dedicated threads. Its queue has at most a few steps for each open call. */
     private final @Nullable ThreadPoolExecutor pool;
 
     Responders(EngineConfig config, Callbacks callbacks) {
@@ -54,7 +54,7 @@ final class Responders implements Executor {
         return pool == null || response.isDone() ? response : response.thenApplyAsync(given -> given, callbacks);
     }
 
-    /** Waits for the steps that the pool has taken. Later steps run among the callbacks. */
+    /** Waits for the steps that the pool has accepted. Later steps run among the callbacks. */
     void close() {
         if (pool == null) {
             return;

@@ -18,17 +18,20 @@ import org.agrona.ExpandableArrayBuffer;
 /**
  * Sends responses over the links of a region. A client whose link is full does not read, and is disconnected. The link
  * of a server may carry the requests of a whole site, all of which would be repeated at once, so its responses wait
- * until the link takes them. Owned by the leader agent.
+ * until the link has room. Owned by the leader agent.
  */
 final class ResponseSender {
-    /** For each link; more than a server keeps open. */
+    /** The most responses that wait for one link; more than the requests that a server keeps open. */
     static final int WAITING_MAX = 131_072;
 
     private final GatewayCodec codec = new GatewayCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
     private final Map<Link, Backlog> backlogs = new LinkedHashMap<>();
 
-    /** Only the next response is encoded: the others share their jobs with the state. */
+    /**
+     * The responses that wait for one link. Only the next response is encoded: the others share their jobs with the
+     * state.
+     */
     private final class Backlog {
         private final Link link;
         private final ArrayDeque<Answer> waiting = new ArrayDeque<>();
@@ -50,7 +53,7 @@ final class ResponseSender {
             }
         }
 
-        /** Sends as much as the link takes; true when nothing is left, or the link has ended. */
+        /** Sends as many responses as the link accepts; true when nothing is left, or the link has ended. */
         private boolean flush() {
             OfferVerdict verdict = link.offer(next, 0, nextBytes);
             while (verdict == OfferVerdict.SENT && !waiting.isEmpty()) {
@@ -61,7 +64,7 @@ final class ResponseSender {
         }
     }
 
-    /** A response that is too large for a frame becomes a refusal. */
+    /** Sends a response. A response that is too large for a frame becomes a refusal. */
     void send(Link link, Answer response) {
         Backlog backlog = backlogs.get(link);
         if (backlog != null) {

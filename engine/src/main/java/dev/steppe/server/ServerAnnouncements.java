@@ -44,7 +44,7 @@ final class ServerAnnouncements {
         }
     }
 
-    /** On the transport's thread. */
+    /** Forgets a link that has ended. On the transport's thread. */
     void onDown(Link link) {
         clients.remove(link);
     }

@@ -88,7 +88,7 @@ public record ServerConfig(
         return region() + "-" + raft.memberId();
     }
 
-    /** With the default rollout watcher. */
+    /** A server with the default rollout watcher. */
     public ServerConfig(RaftConfig raft, Path directory, Lanes lanes, Work work, SortedMap<String, String> watcher) {
         this(raft, directory, lanes, work, watcher, "");
     }
@@ -121,12 +121,12 @@ public record ServerConfig(
         /** No listening, no other region. */
         public static final Lanes NONE = new Lanes(1, "", List.of());
 
-        /** Without an authoritative region. */
+        /** Lanes without an authoritative region. */
         public Lanes(long federationId, String address, List<RegionLane> regions, boolean clientsOwnJobs) {
             this(federationId, address, regions, clientsOwnJobs, "", Discovery.OFF);
         }
 
-        /** With clients that may own jobs. */
+        /** Lanes whose clients may own jobs. */
         public Lanes(long federationId, String address, List<RegionLane> regions) {
             this(federationId, address, regions, true);
         }
@@ -158,10 +158,10 @@ public record ServerConfig(
      * @param retryMaxCount how often the join of an address is repeated before it is given up; 0 = without end
      */
     public record Discovery(boolean isEnabled, List<String> joinAddresses, long retryIntervalMs, int retryMaxCount) {
-        /** The configured regions are all, and keep their configured servers. */
+        /** No discovery: only the configured regions exist, and they keep their configured servers. */
         public static final Discovery OFF = new Discovery(false, List.of());
 
-        /** Gives up no address. */
+        /** A discovery that never gives up an address. */
         public Discovery(boolean isEnabled, List<String> joinAddresses) {
             this(isEnabled, joinAddresses, 0, 0);
         }
@@ -215,7 +215,7 @@ public record ServerConfig(
             Retention retention,
             HistoryLimits history,
             @Nullable ReservationConfig reservation) {
-        /** Without a setting for reservations. */
+        /** Settings without a preset for reservations. */
         public Work(
                 ThreadLayout layout,
                 IdleChoice idle,
@@ -227,7 +227,7 @@ public record ServerConfig(
             this(layout, idle, planners, heartbeatMs, closing, retention, history, null);
         }
 
-        /** With no automatic closing of nodes, the default retention and no history. */
+        /** Settings with no automatic closing of nodes, the default retention and no history. */
         public Work(ThreadLayout layout, IdleChoice idle, int planners, long heartbeatMs) {
             this(
                     layout,
@@ -258,7 +258,10 @@ public record ServerConfig(
         }
     }
 
-    /** JSON that an earlier release wrote lacks the level, and 0 would hold the region at the first one. */
+    /**
+     * The JSON form, whose level is optional: JSON that an earlier release wrote lacks it, and 0 would hold the region
+     * at the first level.
+     */
     record Json(
             RaftConfig raft,
             Path directory,

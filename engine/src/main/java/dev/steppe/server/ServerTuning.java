@@ -36,7 +36,7 @@ public record ServerTuning(
         UnaryOperator<PlannerConfig> planning,
         @Nullable QueuePolicy queuePolicy,
         @Nullable TimeLimitPolicy timeLimits) {
-    /** Changes nothing. */
+    /** The tuning that changes no setting. */
     public static final ServerTuning NONE = new ServerTuning(null, 0, AclTables.EXPIRED_TOKEN_AGE_MS);
 
     /**
@@ -50,14 +50,17 @@ public record ServerTuning(
      */
     public record Heartbeats(long ttlMinMs, double perSecondMax, long graceMs, long failoverTtlMs) {}
 
-    /** For an embedder, whose interval holds on a fleet of any size. */
+    /** The tuning for an embedder, whose heartbeat interval holds on a fleet of any size. */
     static ServerTuning of(EngineConfig config) {
         Heartbeats fixed =
                 config.heartbeatMs() == 0 ? null : new Heartbeats(config.heartbeatMs(), Double.POSITIVE_INFINITY, 0, 0);
         return new ServerTuning(fixed, 0, AclTables.EXPIRED_TOKEN_AGE_MS).with(config.environment());
     }
 
-    /** With the budget of an embedded server, which holds two states while it installs a snapshot or rolls back. */
+    /**
+     * A tuning with the budget of an embedded server, a third of the heap: it holds two states while it installs a
+     * snapshot or rolls back.
+     */
     public ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes, long expiredTokenMs) {
         this(
                 heartbeats,
@@ -71,7 +74,7 @@ public record ServerTuning(
                 null);
     }
 
-    /** The same with another budget. */
+    /** A copy with another budget. */
     public ServerTuning withStateMaxBytes(long bytes) {
         return new ServerTuning(
                 heartbeats,
@@ -85,7 +88,7 @@ public record ServerTuning(
                 timeLimits);
     }
 
-    /** The same with other policies. */
+    /** A copy with other policies. */
     public ServerTuning withPolicies(@Nullable QueuePolicy policy, @Nullable TimeLimitPolicy newTimeLimits) {
         return new ServerTuning(
                 heartbeats,
@@ -125,7 +128,7 @@ public record ServerTuning(
                 timeLimits);
     }
 
-    /** Null if nodes never time out. */
+    /** The settings of heartbeats; null if nodes never time out. */
     @Nullable
     HeartbeatConfig heartbeatConfig(ServerConfig.Work work) {
         if (heartbeats == null) {

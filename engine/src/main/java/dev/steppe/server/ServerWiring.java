@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * runs before {@link RegionServer#open} hands the agents to their host.
  */
 final class ServerWiring {
-    /** Tickets begin at a random number of nine digits, which nobody takes for the short id of a row. */
+    /** Tickets begin at a random number of nine digits, which nobody mistakes for the short id of a row. */
     private static final long TICKET_BASE_MIN = 100_000_000;
 
     private static final String ACCEPT_REPLAY = "steppe.acceptReplay";
@@ -152,7 +152,7 @@ final class ServerWiring {
         }
     }
 
-    /** Null if no history is kept; its library is then not needed. */
+    /** The archive; null if no history is kept, and its library is then not needed. */
     private @Nullable Archive archive() {
         Path folder = config.directory().resolve(ARCHIVE_FOLDER);
         long clusterId = config.raft().clusterId();
@@ -273,7 +273,7 @@ final class ServerWiring {
         List<Scorer> scorers = scorers(tuning.environment());
         PluginChecks checks = checks(tuning.environment());
         List<Planner> planners = new ArrayList<>();
-        // Apply cannot repeat a check of neighbours, so parallel plans could together break it.
+        // Apply cannot re-run a check of neighbours, so plans that are made in parallel could together violate it.
         int count = checks.seeNeighbours() ? Math.min(1, config.plannerCount()) : config.plannerCount();
         if (count < config.plannerCount()) {
             System.getLogger("dev.steppe")
@@ -286,7 +286,10 @@ final class ServerWiring {
                 planners, work.closing(), entryMaxBytes, tuning.heartbeatConfig(work), work.retention());
     }
 
-    /** For planners that belong together: new instances of the installed scorers, then those of the environment. */
+    /**
+     * The scorers for planners that belong together: new instances of the installed scorers, then those of the
+     * environment.
+     */
     static List<Scorer> scorers(EngineEnvironment environment) {
         Stream<Scorer> installed = ServiceLoader.load(Scorer.class, ServerWiring.class.getClassLoader()).stream()
                 .map(ServiceLoader.Provider::get);

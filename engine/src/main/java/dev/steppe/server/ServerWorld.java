@@ -57,7 +57,7 @@ public record ServerWorld(
         NEVER
     }
 
-    /** For a server that enforces ACLs once its region has any. */
+    /** The environment of a server that enforces ACLs once its region has any. */
     public ServerWorld(
             NanoClock clock,
             EpochClock wallClock,
@@ -81,7 +81,7 @@ public record ServerWorld(
                 AclEnforcement.AS_REGION);
     }
 
-    /** For a region that accepts jobs in every namespace. */
+    /** The environment of a server whose region accepts jobs in every namespace. */
     public ServerWorld(
             NanoClock clock,
             EpochClock wallClock,
@@ -94,7 +94,7 @@ public record ServerWorld(
         this(clock, wallClock, entropy, haltSwitch, network, views, watch, variables, false);
     }
 
-    /** Without a {@link VariableReader}. */
+    /** An environment without a {@link VariableReader}. */
     public ServerWorld(
             NanoClock clock,
             EpochClock wallClock,
@@ -106,7 +106,7 @@ public record ServerWorld(
         this(clock, wallClock, entropy, haltSwitch, network, views, watch, VariableReader.NONE);
     }
 
-    /** Without a {@link ServerWatch}. */
+    /** An environment without a {@link ServerWatch}. */
     public ServerWorld(
             NanoClock clock,
             EpochClock wallClock,
@@ -136,7 +136,7 @@ public record ServerWorld(
             TcpConfig.Bounds forwardBounds,
             boolean isRaftLoopExclusive) {
 
-        /** With loops that other servers may use as well. */
+        /** A network whose loops other servers may use as well. */
         public Network(
                 TcpLoops raftLoops,
                 TcpLoops forwardLoops,
@@ -146,13 +146,13 @@ public record ServerWorld(
             this(raftLoops, forwardLoops, credentials, audit, forwardBounds, false);
         }
 
-        /** With the default limits. */
+        /** A network with the default limits. */
         public Network(
                 TcpLoops raftLoops, TcpLoops forwardLoops, @Nullable TlsCredentials credentials, LinkAudit audit) {
             this(raftLoops, forwardLoops, credentials, audit, TcpConfig.Bounds.USUAL);
         }
 
-        /** The same with other limits for accepted links, in total and from one address. */
+        /** A copy with other limits for accepted links, in total and from one address. */
         public Network withLinks(int acceptedMax, int acceptedPerAddressMax) {
             TcpConfig.Bounds defaults = forwardBounds;
             return new Network(
@@ -170,12 +170,12 @@ public record ServerWorld(
                     isRaftLoopExclusive);
         }
 
-        /** The same for a server that is the only user of its Raft loop. */
+        /** A copy for a server that is the only user of its Raft loop. */
         public Network withExclusiveRaftLoop() {
             return new Network(raftLoops, forwardLoops, credentials, audit, forwardBounds, true);
         }
 
-        /** Many clients connect at once when a server has started. */
+        /** The most handshakes at a time; many clients connect at once when a server has started. */
         private static final int HANDSHAKES_MAX = 4_096;
 
         /** Plaintext between loopback addresses: demos and tests on one machine. */

@@ -91,7 +91,7 @@ record ShiftedLog(RaftServer<CommandOutcome> raft, Published<StateView> publishe
         raft.snapshotNow();
     }
 
-    /** Not shifted: an entry that is not applied yet may change the shift. */
+    /** The lease index of Raft. It is not shifted, since an entry that is not applied yet may change the shift. */
     @Override
     public long leaseIndex() {
         return raft.leaseIndex();

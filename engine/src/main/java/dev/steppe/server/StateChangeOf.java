@@ -189,7 +189,7 @@ final class StateChangeOf implements StateChange {
         return Collections.unmodifiableList(written);
     }
 
-    /** Those of the jobs of which a row may have been written, ordered. */
+    /** The subset of {@code jobs} for which a row may have been written, ordered. */
     List<JobKey> touchedAmong(Set<JobKey> jobs) {
         TreeSet<JobKey> touched = new TreeSet<>(journals == null ? jobs : Set.of());
         Consumer<JobKey> note = adding(jobs, touched);
@@ -206,7 +206,9 @@ final class StateChangeOf implements StateChange {
         return List.copyOf(touched);
     }
 
-    /** Those of the keys whose row in {@code table} may have been written or removed; a key may be repeated. */
+    /**
+     * The subset of {@code keys} whose row in {@code table} may have been written or removed; a key may be repeated.
+     */
     <K extends Comparable<K>> List<K> touchedAmong(Set<K> keys, KeyValueTable<K, ?> table) {
         if (journals == null) {
             return keys.stream().sorted().toList();
@@ -235,7 +237,7 @@ final class StateChangeOf implements StateChange {
         };
     }
 
-    /** Those of the nodes whose row, session or allocations may have been written or removed, ordered. */
+    /** The subset of {@code nodeIds} whose row, session or allocations may have been written or removed, ordered. */
     List<String> touchedNodesAmong(Set<String> nodeIds) {
         TreeSet<String> touched = new TreeSet<>(journals == null ? nodeIds : Set.of());
         Consumer<String> note = adding(nodeIds, touched);

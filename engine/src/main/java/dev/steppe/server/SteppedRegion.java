@@ -56,9 +56,12 @@ import org.jspecify.annotations.Nullable;
 public final class SteppedRegion implements AutoCloseable {
     /** The wall clock at the start: 2027-01-15T08:00Z. */
     private static final long START_MS = 1_800_000_000_000L;
-    /** An agent that reacts to the clock may pass work on without counting it. */
+    /**
+     * How many steps without work mean that the server is idle. An agent that reacts to the clock may pass work on
+     * without counting it.
+     */
     private static final int IDLE_STEPS = 2;
-    /** The budget is part of the state, which must not depend on the heap. */
+    /** A fixed budget: the budget is part of the state, which must not depend on the heap. */
     private static final long STATE_MAX_BYTES = 1L << 40;
 
     private final ManualClock clock = new ManualClock(TimeUnit.MILLISECONDS.toNanos(START_MS));
@@ -94,13 +97,16 @@ public final class SteppedRegion implements AutoCloseable {
             return this;
         }
 
-        /** 0..64; without planners the caller plans, and calls {@link #commit}. */
+        /** Sets the number of planners, 0..64. Without planners the caller plans, and calls {@link #commit}. */
         public Builder planners(int count) {
             plannerCount = count;
             return this;
         }
 
-        /** Planners that all work from the start, as for a lasting backlog, which needs a clock that moves. */
+        /**
+         * Sets a number of planners that all work from the start. Otherwise they start only after a lasting backlog,
+         * which needs a clock that moves.
+         */
         public Builder racingPlanners(int count) {
             usesAllPlanners = true;
             return planners(count);
@@ -123,7 +129,7 @@ public final class SteppedRegion implements AutoCloseable {
             return this;
         }
 
-        /** Needs a directory. */
+        /** Sets the limits of the history, which needs a directory. */
         public Builder history(HistoryLimits history) {
             config.history(history);
             return this;
@@ -149,7 +155,7 @@ public final class SteppedRegion implements AutoCloseable {
             return this;
         }
 
-        /** Pressed at a fault, before the exception is thrown. */
+        /** Sets the switch that is pressed at a fault, before the exception is thrown. */
         public Builder haltSwitch(HaltSwitch newSwitch) {
             haltSwitch = newSwitch;
             return this;
@@ -237,7 +243,7 @@ public final class SteppedRegion implements AutoCloseable {
         return server.parts().raft().entryTimeMs() + view().shift().logTimeMs();
     }
 
-    /** In the order of one duty cycle, for an owner that runs them itself. */
+    /** The agents in the order of one duty cycle, for an owner that runs them itself. */
     public List<Agent> agents() {
         return server.parts().agents();
     }
@@ -296,7 +302,7 @@ public final class SteppedRegion implements AutoCloseable {
         return outcomes.applied;
     }
 
-    /** Below level 5, apply has the policy for jobs. */
+    /** Why a leader would refuse the command, or null. Below level 5, apply enforces the policy for jobs instead. */
     private @Nullable Refusal check(Command command) {
         return Decisions.refusal(command, view(), jobPolicy);
     }
@@ -324,7 +330,9 @@ public final class SteppedRegion implements AutoCloseable {
         return verdict == ProposeVerdict.ACCEPTED;
     }
 
-    /** The only voter loses a command only by a fault, which the next step throws. */
+    /**
+     * Collects outcomes and ignores losses: the only voter loses a command only by a fault, which the next step throws.
+     */
     private static final class Outcomes implements ProposalListener<CommandOutcome> {
         private final List<CommandOutcome> applied = new ArrayList<>();
 
@@ -375,7 +383,7 @@ public final class SteppedRegion implements AutoCloseable {
         }
     }
 
-    /** False if the server becomes idle first. */
+    /** Steps until the condition holds; false if the server becomes idle first. */
     private boolean stepsReach(BooleanSupplier condition) {
         int idleCount = 0;
         while (!condition.getAsBoolean()) {

@@ -52,10 +52,10 @@ import org.jspecify.annotations.Nullable;
  * settings have its handler, input and start time. Its result is part of the job's outcome. Thread-safe.
  */
 final class TaskJobs {
-    /** Bounds what one start carries. */
+    /** The limit on the results of awaited tasks that one start carries. */
     private static final int AWAITED_MAX_BYTES = 8 << 20;
 
-    /** What a region below its level cannot do. */
+    /** The action that a refusal names if the region's level is too low for tasks. */
     static final String ACTION = SpecSettings.HANDLER.field().action();
 
     private static final String PREFIX = WaitingTask.PREFIX;
@@ -132,7 +132,10 @@ final class TaskJobs {
         return job.withSettings(job.settings().with(SpecSettings.HANDLER, shape.handler()));
     }
 
-    /** The interval is the longest that a job may have, so that no attempt is forgotten. */
+    /**
+     * The reschedule policy for these retries. Its interval is the longest that a job may have, so that no attempt is
+     * forgotten.
+     */
     private static Reschedule rescheduleOf(RetryPolicy retries) {
         long firstMs = retries.firstDelay().toMillis();
         long maxMs = retries.maxDelay().toMillis();
@@ -166,7 +169,10 @@ final class TaskJobs {
         return 1 + row.history().tracker().attempts().size();
     }
 
-    /** How an attempt ends that must not start on its node; null if it may, or is of another job. */
+    /**
+     * The report that ends an attempt which must not start on its node; null if it may start, or its job has no
+     * handler.
+     */
     static @Nullable WorkReport endInsteadOfStart(Allocation row, Node node, StateView view) {
         JobVersion version = NodeWork.versionOf(row, view);
         if (version == null || !version.spec().hasHandler()) {
@@ -217,7 +223,7 @@ final class TaskJobs {
         return !Binding.isUnknown(view, key);
     }
 
-    /** Null if the view does not know the task. */
+    /** The status of a task; null if the view does not know it. */
     static <O extends @Nullable Object> @Nullable TaskStatus<O> statusOf(
             String namespace, TaskId<O> id, StateView view) {
         JobKey key = keyOf(namespace, id);
@@ -242,7 +248,10 @@ final class TaskJobs {
         };
     }
 
-    /** The reasons of a run speak of jobs and allocations, so only a worker's own message is passed on. */
+    /**
+     * Why the task has failed. The reasons of a run mention jobs and allocations, so only a worker's own message is
+     * passed on unchanged.
+     */
     private static String failureOf(Progress end) {
         ReasonCode code = end.codedReason().code();
         if (end.outcome() == Progress.Outcome.CANCELED) {

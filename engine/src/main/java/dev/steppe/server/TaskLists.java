@@ -14,7 +14,7 @@ import java.util.Objects;
  * list have start times, or none.
  */
 final class TaskLists {
-    /** Of the inputs in one part of the requests. Its last input may exceed that. */
+    /** A part of the requests ends once its inputs reach this size, so its last input may exceed it. */
     private static final int INPUTS_MAX_BYTES = 256 << 10;
 
     private record Kind(TaskShape shape, boolean isTimed) {}

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the provider of a server's rollout watcher among those on the class path. */
 final class WatcherProviders {
     private static final System.Logger LOG = System.getLogger("dev.steppe");
-    /** Spelled out, because the server also runs without the classes of this plugin. */
+    /**
+     * The name of the default plugin. It is spelled out, because the server also runs without that plugin's classes.
+     */
     private static final String DEFAULT_NAME = "multiregion";
 
     private WatcherProviders() {}

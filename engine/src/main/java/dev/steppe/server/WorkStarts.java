@@ -26,16 +26,19 @@ import java.util.TreeMap;
 
 /** Describes claimed allocations to their worker, as many as fit into one response. Sizes are those of JSON. */
 final class WorkStarts {
-    /** The names, numbers and punctuation of a start. */
+    /** The size of the names, numbers and punctuation of a start. */
     private static final int START_BYTES = 512;
-    /** The same for a task, a port, a device or an entry of a map. */
+    /** The size of the names, numbers and punctuation of a task, a port, a device or an entry of a map. */
     private static final int ITEM_BYTES = 96;
-    /** What a job, and each of its groups and tasks, takes with all its defaults spelled out. */
+    /** The size of a job, and of each of its groups and tasks, with all defaults spelled out. */
     private static final int SPELLED_BYTES = 1_024;
 
     private WorkStarts() {}
 
-    /** The first of the rows, and as many more as fit. {@code withJobs} gives the starts of {@code Engine.sync}. */
+    /**
+     * The starts of the first row, and of as many more rows as fit. {@code withJobs} gives the starts of
+     * {@code Engine.sync}.
+     */
     static List<Work> of(List<Allocation> rows, StateView view, boolean withJobs) {
         List<Work> starts = new ArrayList<>(rows.size());
         long bytes = 0;
@@ -82,7 +85,8 @@ final class WorkStarts {
                 .lostAfterMs(disconnect.lostAfterMs())
                 .stopAfterMs(disconnect.stopOnClientAfterMs());
         if (job.hasDeployments()) {
-            // A deployment judges by its update block. A move or a drain is what awaits the health of other services.
+            // A deployment judges health by its update block. Outside a deployment, only a move or a drain awaits the
+            // health of a service.
             Update rules = row.origin().deploymentId() == 0 && job.type() == JobType.SERVICE
                     ? group.policies().migrate().healthRules(group.update())
                     : group.update();
@@ -152,7 +156,7 @@ final class WorkStarts {
         return 2L * payload.lengthBytes();
     }
 
-    /** With its quotes and a separator. Any character but plain ASCII may be escaped. */
+    /** The size of a text with its quotes and a separator. Any character but plain ASCII may be escaped. */
     private static long bytesOf(String text) {
         long bytes = 3;
         for (int i = 0; i < text.length(); i++) {

@@ -12,13 +12,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Decides for which nodes a caller may make the call of a worker: those that its policies name, unless they belong to
- * the client of an agent. Any thread.
+ * Decides for which nodes a caller may make the call of a worker: the nodes that its policies name, unless they belong
+ * to the client of an agent. Any thread.
  */
 final class WorkerAccess {
     static final String NO_WORKER = "Permission denied: send a valid token whose policy has a block for workers";
 
-    /** Other agents send requests, with their users' tokens, to the address of a node, and trust its number. */
+    /**
+     * The attributes that only a client's node may have. Other agents send requests, with their users' tokens, to the
+     * address of a node, and trust its number.
+     */
     private static final List<String> CLIENT_ATTRIBUTES =
             List.of(Node.CLIENT_ATTRIBUTE, Node.INSTANCE_ATTRIBUTE, Node.ADDRESS_ATTRIBUTE);
 
@@ -42,7 +45,9 @@ final class WorkerAccess {
                 });
     }
 
-    /** Empty if the call is allowed. The first two reasons do not depend on whether the node exists. */
+    /**
+     * Why the call is denied; empty if it is allowed. The first two reasons do not depend on whether the node exists.
+     */
     private static String denial(SessionRequest request, Rights rights, StateView view) {
         if (!rights.allowsSomeWorker()) {
             return NO_WORKER;

@@ -41,16 +41,18 @@ import org.jspecify.annotations.Nullable;
  * stores what is new, and waits for work. The member only proposes; apply decides on sessions and claims. The steps
  * follow each other, on any thread.
  *
- * <p>The heartbeat stands between two reads. The first ensures that it reaches a server that has led since the call was
- * sent, so that every later leader starts the lease later. The second shows a loss of the node that was decided before.
- * From then on the lease is the worker's: if an entry is refused or slow, the response comes from that second view.
+ * <p>The heartbeat is sent between two reads. The first ensures that it reaches a server that has led since the call
+ * was sent, so that every later leader starts the lease later. The second shows a loss of the node that was decided
+ * before. From then on the lease is the worker's: if an entry is refused or slow, the response comes from that second
+ * view.
  *
  * <p>Ends do not wait for the lease. If its node is ready, a call with ends sends its entry right behind the heartbeat,
  * and responds when it has both the second view and the entry's result. Should the heartbeat fail, the entry has the
  * effect of a call whose response was lost.
  *
  * <p>A member whose own disk is full gets no current view, although a leader hears it. If the reads are overdue, it
- * takes the same three steps with reads that the leader answers. These renew the lease and stop work, and start none.
+ * takes the same three steps with reads that the leader answers. These renew the lease and stop work, but start no
+ * work.
  */
 public final class WorkerCall {
     private static final long WAIT_MAX_MS = WorkerProtocol.WAIT_MAX_MS;
@@ -60,7 +62,7 @@ public final class WorkerCall {
     private static final int STEPS_IN_INTERVAL = 8;
 
     private static final long STEP_MAX_MS = 5_000;
-    /** Of the reports in one entry, by an upper bound. */
+    /** The limit on the reports in one entry, by an upper bound of their size. */
     private static final int REPORTS_MAX_BYTES = 256 << 10;
 
     private static final int REPORT_BYTES = 64;
@@ -88,7 +90,10 @@ public final class WorkerCall {
         /** Sends a request to the leader. After {@code Accepted}, {@link #view} has the entry. */
         CompletableFuture<EngineAnswer> send(LongFunction<GatewayMessage.Ask> message);
 
-        /** The same without a switch of threads: it may complete on an agent, so the next step must be brief. */
+        /**
+         * Like {@link #send}, but without a switch of threads: the result may complete on an agent, so the next step
+         * must be brief.
+         */
         default CompletableFuture<EngineAnswer> sendInPlace(LongFunction<GatewayMessage.Ask> message) {
             return send(message);
         }
@@ -104,11 +109,11 @@ public final class WorkerCall {
         /** The result of {@code future}, or {@code late} if it has none after {@code timeoutMs}. */
         <T> CompletableFuture<T> within(CompletableFuture<T> future, long timeoutMs, T late);
 
-        /** Null if nodes never time out. */
+        /** The settings of heartbeats; null if nodes never time out. */
         @Nullable
         HeartbeatConfig heartbeats();
 
-        /** Why a request was not taken. */
+        /** Why the server did not accept a request. */
         String busyReason();
     }
 
@@ -136,7 +141,7 @@ public final class WorkerCall {
         return !new WorkerDifference(request, view).isIdle();
     }
 
-    /** {@code isAllowed} tests whether the caller may speak for the node in a view. */
+    /** Serves the call. {@code isAllowed} tests whether the caller may act for the node in a view. */
     public CompletableFuture<SessionResponse> run(Predicate<StateView> isAllowed) {
         CompletableFuture<SessionResponse> response = host.current()
                 .thenCompose(view -> isAllowed.test(view) ? enter(view) : declined(Status.REFUSED, EngineSender.DENIED))
@@ -154,7 +159,10 @@ public final class WorkerCall {
         return first;
     }
 
-    /** Completes {@code response} unless a step fails, or the call has got its view meanwhile. */
+    /**
+     * Renews the lease with reads that the leader answers. Completes {@code response} unless a step fails, or the call
+     * has got its view meanwhile.
+     */
     private void renewAtLeader(long leaseMs, CompletableFuture<SessionResponse> response) {
         CompletableFuture<Void> _ = host.readAtLeader(request.nodeId())
                 .thenCompose(confirmed -> host.send(this::beat))
@@ -199,7 +207,10 @@ public final class WorkerCall {
         return Math.min(heartbeats.intervalMs() / STEPS_IN_INTERVAL, STEP_MAX_MS);
     }
 
-    /** A leaving worker opens no session, which might end that of its successor. */
+    /**
+     * Opens the session if necessary, and renews the lease. A leaving worker opens no session, since that might end the
+     * session of its successor.
+     */
     private CompletableFuture<SessionResponse> enter(StateView view) {
         Node node = request.node();
         if (!view.follows(ApplyRule.WORKERS_HAVE_SESSIONS)) {
@@ -235,7 +246,7 @@ public final class WorkerCall {
                 && row.status() == NodeStatus.DOWN
                 && !request.isLeaving()
                 && !WorkerSessions.isClosed(view, request.nodeId())) {
-            // Without heartbeats, only this brings it back.
+            // Without heartbeats, only a registration brings the node back.
             return propose(registration(row.node(), view), () -> report(host.view()));
         }
         return report(view);
@@ -256,7 +267,7 @@ public final class WorkerCall {
         return false;
     }
 
-    /** Fails unless the heartbeat is accepted. */
+    /** The view after the heartbeat; fails unless the heartbeat is accepted. */
     private CompletableFuture<StateView> secondView(CompletableFuture<EngineAnswer> beat) {
         return beat.thenCompose(answer -> answer instanceof EngineAnswer.Accepted
                 ? host.current()
@@ -264,8 +275,8 @@ public final class WorkerCall {
     }
 
     /**
-     * Sends the news by the first view right behind the heartbeat. The heartbeat's answer mostly comes first, and only
-     * takes the second view, so no thread is woken for it.
+     * Sends the reports that the first view lacks right behind the heartbeat. The heartbeat's response mostly comes
+     * first, and only triggers the read of the second view, so no thread is woken for it.
      */
     private CompletableFuture<SessionResponse> reportAhead(WorkerDifference difference) {
         CompletableFuture<StateView> second = secondView(host.sendInPlace(this::beat));
@@ -286,7 +297,8 @@ public final class WorkerCall {
         return host.await(request, waitMs)
                 .thenCompose(hasNews -> host.current().thenCompose(view -> {
                     WorkerDifference later = new WorkerDifference(request, view);
-                    // No one may read this response: a worker that has closed would lose what is claimed here.
+                    // This response may never be read: a worker that has closed would lose the work that is claimed
+                    // here.
                     return hasNews && !later.namesEndedWork() ? store(later, this::respond) : respond(later);
                 }));
     }
@@ -323,8 +335,8 @@ public final class WorkerCall {
     }
 
     /**
-     * Writes the news from {@code from} on, in as many entries as they need. The first entry closes the session, so
-     * that no work that it gives up comes back to the node. The last one claims.
+     * Writes the new reports from {@code from} on, in as many entries as they need. The first entry closes the session,
+     * so that no work that it gives up comes back to the node. The last entry has the claims.
      */
     private CompletableFuture<EngineAnswer> write(WorkerDifference difference, int from) {
         List<WorkReport> news = difference.news();
@@ -396,7 +408,7 @@ public final class WorkerCall {
                 && (refused.code() == RefusalCode.SESSION_NOT_OPEN || refused.code() == RefusalCode.NODE_NOT_FOUND);
     }
 
-    /** For a command without which there is no lease. */
+    /** Proposes a command that the lease depends on, and continues with {@code next} if it is accepted. */
     private CompletableFuture<SessionResponse> propose(
             Command command, Supplier<CompletableFuture<SessionResponse>> next) {
         return send(command).thenCompose(answer -> {

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * starts need no search either.
  */
 final class WorkerDifference {
-    /** Keeps the entry of the claims small. The next call gets the others at once. */
+    /**
+     * The most starts in one response, which keeps the entry of the claims small. The next call gets the remaining
+     * starts at once.
+     */
     private static final int STARTS_MAX = 256;
 
     private static final String RETURNED = "the service has returned";
@@ -53,7 +56,7 @@ final class WorkerDifference {
     private boolean awaitsPredecessor;
     private boolean namesEndedWork;
     private boolean endsUnstartedWork;
-    /** 0 unless the node may start work. */
+    /** How many allocations the response may start; 0 unless the node may start work. */
     private int startsMax;
 
     WorkerDifference(SessionRequest request, StateView view) {
@@ -89,7 +92,7 @@ final class WorkerDifference {
         }
     }
 
-    /** True if that report is plain, and its live allocation shows all that it says. */
+    /** Whether the report at {@code position} is plain, and its live allocation already shows all that it reports. */
     private boolean isKnown(int position, AllocationCursor live) {
         Health health = request.plainHealthAt(position);
         return (health == Health.UNKNOWN || health == live.status().health())
@@ -109,7 +112,7 @@ final class WorkerDifference {
         return position >= 0;
     }
 
-    /** {@code row} is null if the node has no such allocation. */
+    /** Compares a report with its allocation; {@code row} is null if the node has no such allocation. */
     private void compare(WorkReport report, @Nullable AllocationCursor row) {
         if (row == null) {
             unknown.add(report.id());
@@ -134,7 +137,10 @@ final class WorkerDifference {
         }
     }
 
-    /** A service that has returned is stored as failed, so that it is replaced after a growing delay. */
+    /**
+     * The end as it is stored. A service that has returned is stored as failed, so that it is replaced after a growing
+     * delay.
+     */
     private WorkReport toStore(WorkReport end, Allocation row) {
         if (row.isServerTerminal()) {
             boolean hasObeyed = end.outcome() == Outcome.LOST;
@@ -165,7 +171,10 @@ final class WorkerDifference {
                 && !Reports.progressOf(running).equals(stored);
     }
 
-    /** A message for which the state had no room is not sent to the log again and again. */
+    /**
+     * Whether the message counts as stored. A message for which the state had no room counts too, so that it is not
+     * sent to the log again and again.
+     */
     private static boolean isStored(String message, String stored) {
         return stored.equals(ReportMessages.DROPPED) || ReportMessages.isStoredAs(Reports.cut(message), stored);
     }
@@ -182,7 +191,10 @@ final class WorkerDifference {
         return unnamed;
     }
 
-    /** Work that was adopted, or reported without a session, has no time of its start, and runs already. */
+    /**
+     * Whether a session has claimed the allocation. Work that was adopted, or reported without a session, has no start
+     * time, and runs already.
+     */
     private static boolean isClaimed(Allocation row) {
         return row.history().tasks().runningSinceMs() != 0;
     }
@@ -214,7 +226,10 @@ final class WorkerDifference {
         }
     }
 
-    /** Whether the allocation must not start; its end is then news. A hand-over may have claimed it already. */
+    /**
+     * Whether the allocation must not start; its end is then added to the new reports. A hand-over may have claimed it
+     * already.
+     */
     private boolean endsInstead(Allocation row, NodeRow node) {
         WorkReport end = TaskJobs.endInsteadOfStart(row, node.node(), view);
         if (end != null) {
@@ -294,13 +309,17 @@ final class WorkerDifference {
     }
 
     /**
-     * Whether the request calls an allocation running whose end is stored, as it does once a newer call has followed.
+     * Whether the request reports an allocation as running although its end is stored, which happens once a newer call
+     * has followed.
      */
     boolean namesEndedWork() {
         return namesEndedWork;
     }
 
-    /** Whether the worker has nothing to learn. An outdated report is taken once the worker has learned the index. */
+    /**
+     * Whether the worker has nothing to learn. An outdated report is stored only once the worker has learned the newer
+     * index.
+     */
     boolean isIdle() {
         return isOpen
                 && claimable.isEmpty()

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The calls of workers that wait for work, at most one for each node. A view is compared only with the calls of the
- * nodes that it has changed, and with those that await a predecessor. Follows the changes from its first use on.
+ * nodes that it has changed, and with the calls that await a predecessor. Follows the changes from its first use on.
  * Thread-safe.
  */
 final class WorkerWaits {
@@ -40,7 +40,7 @@ final class WorkerWaits {
         void check(StateView view) {
             WorkerDifference difference = new WorkerDifference(request, view);
             if (difference.awaitsPredecessor() && awaitingPredecessors.add(this)) {
-                check(changes.newest(server.view())); // A view in between has passed this call by.
+                check(changes.newest(server.view())); // A view in between was not checked for this call.
             }
             if (!difference.isIdle() || isOver.get()) {
                 end(true);

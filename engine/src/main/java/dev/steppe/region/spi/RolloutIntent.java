@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * like those to other regions.
  */
 public sealed interface RolloutIntent {
-    /** Returned in the response. */
+    /** The id of the request, which the response repeats. */
     long requestId();
 
     /**
@@ -25,7 +25,10 @@ public sealed interface RolloutIntent {
      * @param regions queried in parallel
      */
     record Look(long requestId, JobKey job, String rolloutId, List<String> regions) implements RolloutIntent {
-        /** In place of a rollout's id: the newest rollout that has started in the region. Release 1.1.0 finds none. */
+        /**
+         * A value in place of a rollout's id, which selects the newest rollout that has started in the region. Release
+         * 1.1.0 finds none.
+         */
         public static final String NEWEST_STARTED = "newest-started";
 
         /** Takes an ordered copy. */

@@ -11,8 +11,8 @@ import java.util.List;
  */
 public interface RolloutWatcher extends AutoCloseable {
     /**
-     * All regions that are federated with the own one, which is among them; called before {@link #onStart}, and when a
-     * region joins or leaves.
+     * Sets all federated regions, including this region; called before {@link #onStart}, and when a region joins or
+     * leaves.
      */
     default void onRegions(List<String> regions) {}
 

@@ -37,8 +37,9 @@ public interface ServerWatch extends EntryWatch {
     default void answered(JobKey job, PlanAnswer response) {}
 
     /**
-     * The same with the times of the plan's evaluation so far, which include APPLY if anything is committed. The timer
-     * may only be read, and only during this call. Calls {@link #answered(JobKey, PlanAnswer)} unless overridden.
+     * The outcome of a plan of {@code job}, with the times of its evaluation so far, which include APPLY if anything is
+     * committed. The timer may only be read, and only during this call. Calls {@link #answered(JobKey, PlanAnswer)}
+     * unless overridden.
      */
     default void answered(JobKey job, PlanAnswer response, StageTimer timer) {
         answered(job, response);
