@@ -24,14 +24,14 @@ public record ChildRequest(
     public static final FieldSet FIELDS = new FieldSet("a dispatch");
 
     /**
-     * The child is called {@code PARENT/dispatch-NAME}. Nothing happens if that exists, so that a request can be
-     * repeated. An empty name is refused.
+     * The name of the child, whose id is then {@code PARENT/dispatch-NAME}. Nothing happens if that job exists, so that
+     * a request can be repeated. An empty name is refused.
      */
     public static final Field<Optional<String>> NAME =
             FIELDS.declare(1, FieldType.TEXT.map(Optional::of, Optional::orElseThrow), Optional.empty(), 1, "do that");
 
     /**
-     * The priority of the child; 0 = that of its parent. Apply takes it at every level, as it did in the releases; the
+     * The priority of the child; 0 = that of its parent. Apply accepts it at every level, as in earlier releases; the
      * leader refuses it below level 2.
      */
     public static final Field<Integer> PRIORITY =
@@ -55,19 +55,19 @@ public record ChildRequest(
         this(parent, meta, payload, submitTimeMs, Fields.NONE);
     }
 
-    /** The same with another value of a field. */
+    /** A copy with another value of a field. */
     public <T> ChildRequest with(Field<T> field, T value) {
         return value.equals(fields.get(field))
                 ? this
                 : new ChildRequest(parent, meta, payload, submitTimeMs, fields.with(field, value));
     }
 
-    /** The same with a {@link #NAME}. */
+    /** A copy with a {@link #NAME}. */
     public ChildRequest named(String name) {
         return with(NAME, Optional.of(name));
     }
 
-    /** Null if the entry names the child. */
+    /** The {@link #NAME} of the child; null if the child is named after its log entry. */
     public @Nullable String name() {
         return fields.get(NAME).orElse(null);
     }

@@ -65,7 +65,7 @@ public sealed interface Command {
         return null;
     }
 
-    /** The same command with other {@link #options}. */
+    /** A copy of the command with other {@link #options}. */
     @Internal
     default Command withOptions(Fields options) {
         throw Invariant.broken("a command without options", getClass().getSimpleName());
@@ -193,7 +193,7 @@ public sealed interface Command {
     /**
      * {@link StopJob} or {@link PurgeJob} with options.
      *
-     * @param evalPriority of the evaluation; 0 = the job's
+     * @param evalPriority the priority of the evaluation; 0 = the job's
      * @param noShutdownDelay whether the clients stop its tasks without their shutdown delays
      */
     record DeregisterJob(JobKey job, boolean purge, int evalPriority, boolean noShutdownDelay)
@@ -211,7 +211,7 @@ public sealed interface Command {
      * @param timeMs wall clock of the stop; not before the submission of any version that the region knew
      */
     record StopGlobally(DeregisterJob stop, long version, long timeMs, String fromRegion) implements Command {
-        /** The requesting region did not have the job. */
+        /** The version if the requesting region did not have the job. */
         public static final long ANY_VERSION = Long.MAX_VALUE;
     }
 
@@ -264,7 +264,10 @@ public sealed interface Command {
                 long snapshotIndex,
                 List<GroupFailure> failures,
                 Waiting waiting) {
-            /** Without a blocked evaluation, or with the evaluation itself blocked on any change. */
+            /**
+             * A conclusion that creates no blocked evaluation. If its status is BLOCKED, the evaluation itself waits
+             * for any change.
+             */
             public Conclusion(long evalId, Evaluation.Status status, long snapshotIndex, List<GroupFailure> failures) {
                 this(evalId, status, snapshotIndex, failures, Waiting.NONE);
             }
@@ -310,7 +313,7 @@ public sealed interface Command {
         }
 
         /**
-         * The report for readers at {@code level}. Below level 5 they get the statuses without which replicas are
+         * The report for readers at {@code level}. Below level 5, the statuses lack the flag that marks a replica as
          * failing.
          */
         public Report readableAt(int level) {
@@ -379,14 +382,14 @@ public sealed interface Command {
         /** The declarations of the options. */
         public static final FieldSet FIELDS = new FieldSet("a staged job");
 
-        /** As {@link Submission#SOURCE}. */
+        /** The source of the job, as in {@link Submission#SOURCE}. */
         public static final Field<Opaque> SOURCE = FIELDS.declare(1, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
 
-        /** The rollout follows the strategy of {@code membership}, and not that of {@code spec}. */
+        /** Whether the rollout follows the strategy of {@code membership}, and not that of {@code spec}. */
         public static final Field<Boolean> OWN_STRATEGY =
                 FIELDS.declare(2, FieldType.FLAG, false, 5, "depart from the strategy of a job");
 
-        /** Keeps of the membership what {@code spec} does not say. */
+        /** Keeps only the parts of the membership that {@code spec} does not determine. */
         public StageJob {
             membership = membership.toBasic();
         }
@@ -433,7 +436,7 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Sets whether nodes take new allocations; nodes that become ready add capacity for blocked evaluations. DRAINING
+     * Sets whether nodes accept new allocations; nodes that become ready add capacity for blocked evaluations. DRAINING
      * begins a drain without a deadline, any other eligibility ends one.
      */
     record SetEligibility(List<String> nodeIds, NodeRow.Eligibility eligibility) implements OfOperator {
@@ -463,8 +466,8 @@ public sealed interface Command {
     }
 
     /**
-     * Ends the drains of nodes that are empty, which stay ineligible. Nodes on which allocations that have to leave are
-     * live are skipped.
+     * Ends the drains of nodes that are empty, which stay ineligible. Skips a node that still has live allocations
+     * which have to leave.
      */
     record FinishDrain(List<String> nodeIds) implements Command {
         /** Takes an ordered copy. */
@@ -476,7 +479,7 @@ public sealed interface Command {
     /**
      * Stops a job and removes its record.
      *
-     * @param priority of the evaluation; 0 = the job's
+     * @param priority the priority of the evaluation; 0 = the job's
      */
     record PurgeJob(JobKey job, int priority) implements OfClient {
         /** Refuses null. */
@@ -557,7 +560,10 @@ public sealed interface Command {
         }
     }
 
-    /** Says whether a failed deployment may return to a version, which otherwise only its own deployment decides. */
+    /**
+     * Sets whether a failed deployment may roll back to this version. Otherwise only the version's own deployment
+     * decides that.
+     */
     record MarkVersion(JobKey job, long version, boolean stable) implements OfClient {
         /** Refuses null. */
         public MarkVersion {
@@ -622,7 +628,9 @@ public sealed interface Command {
         /** Starts the child even if the job prohibits overlap; a child of the same second is submitted again. */
         public static final Field<Boolean> FORCED = FIELDS.declare(1, FieldType.FLAG, false, 3, "do that");
 
-        /** The leader has found a running child of a job that prohibits overlap, so the launch is skipped. */
+        /**
+         * Whether the leader has found a running child of a job that prohibits overlap; if so, the launch is skipped.
+         */
         public static final Field<Boolean> OVERLAPS =
                 FIELDS.declare(2, FieldType.FLAG, false, Field.TAGGED_LEVEL, DecisionFields.ACTION);
 
@@ -668,7 +676,7 @@ public sealed interface Command {
         }
     }
 
-    /** Stops those of the allocations that run beyond their time limits. */
+    /** Stops the named allocations that have run beyond their time limits. */
     @Internal
     record TimeOutAllocations(List<AllocationId> ids) implements Command {
         /** Takes an ordered copy. */
@@ -690,8 +698,8 @@ public sealed interface Command {
 
     /**
      * Removes rows that nothing depends on any more. From level 5 on, the fields carry the leader's decision, and a row
-     * stays if it has lost a race; before, apply checks each row again. The entry records its time, so that later ones
-     * can compute the age of rows.
+     * stays if a later write has overtaken that decision; below level 5, apply checks each row again. The entry records
+     * its time, so that later entries can compute the age of rows.
      *
      * @param cutoffs which rows count as old; from level 5 on, they only tell readers of the log why the rows went
      * @param jobs removed with all of their versions
@@ -707,7 +715,7 @@ public sealed interface Command {
             implements Command {
         public static final FieldSet FIELDS = DecisionFields.OF_COLLECTIONS;
 
-        /** Without a decision. */
+        /** A collection without the leader's decision. */
         @JsonCreator
         public Collect(
                 @JsonProperty("cutoffs") Cutoffs cutoffs,
@@ -723,7 +731,7 @@ public sealed interface Command {
          * This collection as the leader's decision.
          *
          * @param viewIndex see {@link DecisionFields#COLLECT_VIEW_INDEX}
-         * @param silent those of its allocations that are not removed, but {@linkplain DecisionFields#SILENT ended}
+         * @param silent the named allocations that are not removed, but {@linkplain DecisionFields#SILENT ended}
          */
         public Collect decidedAt(long viewIndex, List<AllocationId> silent) {
             Set<AllocationId> ended = new HashSet<>(silent); // look-up only
@@ -774,7 +782,7 @@ public sealed interface Command {
      * @param number from 0, without gaps
      */
     record StageSnapshot(long uploadId, int number, Opaque chunk) implements OfOperator {
-        /** The beginning of the keys under which the chunks wait. */
+        /** The prefix of the keys under which the chunks are stored until the restore. */
         public static final String KEY_PREFIX = "snapshot-upload/";
     }
 
@@ -895,7 +903,7 @@ public sealed interface Command {
      * Writes to the key-value table, all rows or none: nothing changes if the condition of any write does not hold, and
      * {@link CommandOutcome.ConditionFailed} names the first of them.
      *
-     * @param writes each for another key
+     * @param writes each has a different key
      */
     record WriteKeyValues(List<Write> writes) implements OfOperator {
         /** Takes an ordered copy. */
@@ -959,8 +967,8 @@ public sealed interface Command {
     }
 
     /**
-     * Opens a worker's session, unless another was opened after {@code seenIndex}. The node's started allocations that
-     * are not {@code kept} are lost.
+     * Opens a worker's session, unless another session was opened after {@code seenIndex}. The node's started
+     * allocations that are not {@code kept} are lost.
      */
     @Internal
     record OpenSession(String nodeId, String session, long seenIndex, List<AllocationId> kept) implements OfOperator {}
@@ -983,11 +991,11 @@ public sealed interface Command {
         }
     }
 
-    /** Keeps a job from starting allocations, or lets it again. */
+    /** Keeps a job from starting allocations, or allows it to start them again. */
     @Internal
     record HoldJob(JobKey job, boolean isHeld) implements OfClient {}
 
-    /** Runs again what has not succeeded among the jobs that dependencies connect with this one. */
+    /** Reruns the work that has not succeeded in the jobs that dependencies connect with this job. */
     @Internal
     record ResumePipeline(JobKey job, long submitTimeMs) implements OfClient {}
 
@@ -997,14 +1005,14 @@ public sealed interface Command {
 
     /**
      * Creates the evaluations that are due for the gates of these jobs. Below level 4, removes their dependencies that
-     * are met, and cancels the jobs of which one has failed.
+     * are met, and cancels the jobs that have a failed dependency.
      */
     @Internal
     record SettleDependencies(List<JobKey> jobs, @JsonIgnore Fields options) implements Command {
         /** The declarations of the options. */
         public static final FieldSet FIELDS = new FieldSet("a settlement");
 
-        /** The leader's wall clock. Those of the jobs whose start time is no later need not await it any more. */
+        /** The leader's wall clock. The named jobs whose start time is not later than this stop waiting for it. */
         public static final Field<Long> REACHED_MS =
                 FIELDS.declare(1, FieldType.LONG, 0L, Field.TAGGED_LEVEL, "start tasks at a time");
 
@@ -1040,7 +1048,7 @@ public sealed interface Command {
         @Internal
         public record Adopted(Job job, List<Running> allocations) {}
 
-        /** One of its allocations. */
+        /** A running allocation of an adopted job. */
         @Internal
         public record Running(String group, int ordinal, String nodeId, Held held) {}
     }
@@ -1056,7 +1064,7 @@ public sealed interface Command {
         @Internal
         public record Succeeded(String group, int ordinal, String nodeId) {}
 
-        /** The same request. */
+        /** Converts the command to this form. */
         public static AdoptWork of(AdoptJobs command) {
             return new AdoptWork(
                     command.jobs().stream()
@@ -1065,7 +1073,7 @@ public sealed interface Command {
                     command.submitTimeMs());
         }
 
-        /** The same request as the command of the lowest level that can state it. */
+        /** This request as the command of the lowest level that can express it. */
         public Command atLowestLevel() {
             return jobs.stream().anyMatch(work -> !work.succeeded().isEmpty())
                     ? this
@@ -1089,16 +1097,16 @@ public sealed interface Command {
          * The argument of the step for one move.
          *
          * @param toNodeId empty unless the step {@linkplain Step#hasTargets() has targets}
-         * @param reason none if it has
+         * @param reason none if the step has targets
          */
         @Internal
         public record Change(AllocationId id, String toNodeId, CodedReason reason) {
-            /** For a step with targets. */
+            /** A change for a step with targets. */
             public Change(AllocationId id, String toNodeId) {
                 this(id, toNodeId, ReasonCode.NONE.reason());
             }
 
-            /** For any other step. */
+            /** A change for a step without targets. */
             public Change(AllocationId id, CodedReason reason) {
                 this(id, "", reason);
             }
@@ -1107,17 +1115,17 @@ public sealed interface Command {
         /** What happens to each of the moves. */
         @Internal
         public enum Step {
-            /** They replace the earlier moves, of which none may be waiting. */
+            /** The moves replace the earlier moves, none of which may be waiting. */
             QUEUE,
-            /** They are added, and begin at once. */
+            /** The moves are added, and begin at once. */
             FORCE,
             /** Waiting moves begin, and start their successors first. Below level 5, apply decides whether and how. */
             BEGIN,
             /** Moves without a successor are given up. */
             SKIP,
-            /** Waiting moves hold their room. */
+            /** Waiting moves reserve capacity on their targets. */
             HOLD,
-            /** Moves that wait or are over give their room back. */
+            /** Moves that wait or are over release their reserved capacity. */
             RELEASE,
             /** Moves without a successor wait, for this reason. */
             WAIT,
@@ -1127,9 +1135,9 @@ public sealed interface Command {
             BEGIN_INSTEAD,
             /** Moves whose successors are healthy are done. */
             FINISH,
-            /** Moves with a successor are skipped for this reason. Without one, pairs are dissolved and wait. */
+            /** Moves with a successor are skipped for this reason. Without a reason, pairs are dissolved and wait. */
             WITHDRAW,
-            /** They are added for a drain, and wait. */
+            /** The moves are added for a drain, and wait. */
             DRAIN,
             /** Allocations on draining nodes have no target, for this reason. */
             BLOCK;
@@ -1156,7 +1164,7 @@ public sealed interface Command {
      * Like {@link ChangeMoves.Step#QUEUE}.
      *
      * @param outages the allocations whose moves may leave their groups without a serving allocation
-     * @param roomFor the job that gets the room which the moves free; null if none
+     * @param roomFor the job that gets the capacity that the moves free; null if none
      */
     @Internal
     record QueueMoves(
@@ -1170,8 +1178,9 @@ public sealed interface Command {
     }
 
     /**
-     * A command as programs of the releases up to 1.1.0 state it. It is translated where it enters a request, so no
-     * check, codec or handler sees it. Nothing is added here: a new option is a field of the {@link #current} command.
+     * A command in the form that programs written for releases up to 1.1.0 use. It is translated where it enters a
+     * request, so no check, codec or handler sees it. Nothing is added here: a new option is a field of the
+     * {@link #current} command.
      */
     @Internal
     sealed interface ReleasedForm extends Command {
@@ -1206,7 +1215,7 @@ public sealed interface Command {
     }
 
     /**
-     * Submits a job, and stores the file that it was made of if it is accepted.
+     * Submits a job, and stores the file that it was parsed from if it is accepted.
      *
      * @param source a value of the table of job sources
      */
@@ -1281,8 +1290,8 @@ public sealed interface Command {
     }
 
     /**
-     * The same with a child that is called {@code PARENT/dispatch-NAME}. Does nothing if that exists, so that a request
-     * can be repeated.
+     * Like {@link DispatchJob}, with a child that is called {@code PARENT/dispatch-NAME}. Does nothing if that child
+     * exists, so that a request can be repeated.
      */
     record DispatchNamed(DispatchJob dispatch, String name) implements OfClient, ReleasedForm {
         /** Refuses null. */
@@ -1351,7 +1360,7 @@ public sealed interface Command {
                 this(id, client, health, History.Tasks.UNHEARD);
             }
 
-            /** The allocation has ended with this outcome. */
+            /** A report that the allocation has ended with this outcome. */
             public static Report ended(AllocationId id, Allocation.Outcome outcome) {
                 Allocation.ClientStatus client = outcome == Allocation.Outcome.SUCCEEDED
                         ? Allocation.ClientStatus.COMPLETE
@@ -1368,7 +1377,7 @@ public sealed interface Command {
                                 id, client, health, new History.Tasks(tasks.finishedAtMs(), false, -1L - position));
             }
 
-            /** TIMED_OUT, STOPPED or LOST; null if the client status says everything. */
+            /** The outcome TIMED_OUT, STOPPED or LOST; null if the client status alone gives the outcome. */
             public Allocation.@Nullable Outcome ending() {
                 long position = -1 - tasks.runningSinceMs();
                 return client.isTerminal() && position >= 0 && position < ReportItem.ENDINGS.size()

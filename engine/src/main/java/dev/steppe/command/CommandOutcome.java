@@ -105,7 +105,7 @@ public sealed interface CommandOutcome {
      * Nothing changed, because the condition of a write did not hold.
      *
      * @param key the first key of {@link Command.WriteKeyValues} whose condition did not hold
-     * @param modifyIndex of its current value; 0 if it does not exist
+     * @param modifyIndex the modify index of the key's current value; 0 if it does not exist
      */
     record ConditionFailed(long index, String key, long modifyIndex) implements CommandOutcome {}
 
@@ -115,7 +115,7 @@ public sealed interface CommandOutcome {
      * @param code the category of the refusal
      */
     record Refused(long index, Code code, Refusal refusal) implements CommandOutcome {
-        /** In the category of its code. */
+        /** A refusal in the category that its code belongs to. */
         public Refused(long index, Refusal refusal) {
             this(index, codeOf(refusal), refusal);
         }

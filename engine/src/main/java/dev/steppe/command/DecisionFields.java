@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * The fields in which a command carries what the leader has decided, and the view on which it did so
- * ({@code engine/docs/internals/apply-levels.md#the-leader-decides}). For a view index of 0, every row has changed
- * since.
+ * ({@code engine/docs/internals/apply-levels.md#the-leader-decides}). With a view index of 0, every row counts as
+ * changed since that view.
  */
 public final class DecisionFields {
     static final String ACTION = "follow the decisions of its leader";
@@ -66,7 +66,7 @@ public final class DecisionFields {
     public static final Field<Integer> SPARE_STARTS =
             OF_REPORTS.declare(4, FieldType.NUMBER, 0, Field.TAGGED_LEVEL, "hand freed room on");
 
-    /** Who gets the room that the ends free, in order. */
+    /** The jobs that get the capacity which the reported ends free, in order. */
     public static final Field<List<Heir>> HEIRS =
             OF_REPORTS.declare(5, Heir.TYPE.list(), List.of(), Field.TAGGED_LEVEL, "hand freed room on");
 
@@ -84,7 +84,10 @@ public final class DecisionFields {
     /** The options of {@link Command.RegisterNodes}. */
     static final FieldSet OF_REGISTRATIONS = new FieldSet("a registration");
 
-    /** What nodes have certainly lost. A node whose client detects its size evicts for nothing else. */
+    /**
+     * The parts that nodes have certainly lost. On a node whose client detects its size, nothing else causes an
+     * eviction.
+     */
     public static final Field<List<LostParts>> LOST_PARTS =
             OF_REGISTRATIONS.declare(1, LOST_PARTS_TYPE.list(), List.of(), Field.TAGGED_LEVEL, ACTION);
 

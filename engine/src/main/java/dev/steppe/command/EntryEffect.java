@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the response to a write shows of the state directly after its entry. A view may already contain later entries.
+ * The parts of the state directly after an entry that the response to its write shows. A view may already contain later
+ * entries.
  *
  * @param firstEvalId the first evaluation that the command created, which the others follow without gaps; 0 = none
  * @param subject the job or deployment that the command names
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record EntryEffect(
         long firstEvalId, int evaluationCount, Subject subject, List<KeyValue> rows, boolean isConflict) {
-    /** Of an entry whose index says everything. */
+    /** The effect of an entry whose response needs only its index. */
     public static final EntryEffect NONE = new EntryEffect(0, 0, Subject.NONE, List.of(), false);
 
     /** Takes an ordered copy. */
@@ -29,23 +30,23 @@ public record EntryEffect(
     /**
      * The indexes of a job or deployment.
      *
-     * @param createIndex of a job that the command has left unchanged; otherwise 0
-     * @param modifyIndex of a job, its check index; 0 if there is no subject
-     * @param revertedVersion to which a failed deployment has returned its job; -1 = none
+     * @param createIndex the create index of a job that the command has left unchanged; otherwise 0
+     * @param modifyIndex the modify index, which for a job is its check index; 0 if there is no subject
+     * @param revertedVersion the version to which a failed deployment has returned its job; -1 = none
      */
     @Internal
     public record Subject(long createIndex, long modifyIndex, long revertedVersion) {
-        /** The command names no job or deployment that exists. */
+        /** The subject if the command names no job or deployment that exists. */
         public static final Subject NONE = new Subject(0, 0, -1);
 
-        /** Of an unchanged job, which may be missing. */
+        /** The subject for an unchanged job, which may be missing. */
         public static Subject ofJob(@Nullable JobVersion job) {
             return job == null
                     ? NONE
                     : new Subject(job.indexes().createIndex(), job.indexes().jobModifyIndex(), -1);
         }
 
-        /** Of a deployment and its job, as entry {@code index} has left them. */
+        /** The subject for a deployment and its job, as entry {@code index} has left them. */
         public static Subject ofDeployment(Deployment deployment, @Nullable JobVersion job, long index) {
             long revertedVersion = job != null
                             && job.version() > deployment.version().jobVersion()
@@ -56,7 +57,7 @@ public record EntryEffect(
         }
     }
 
-    /** Of a command that was not refused. */
+    /** The effect of a command that was not refused. */
     public static EntryEffect of(CommandOutcome outcome) {
         if (outcome instanceof CommandOutcome.JobRegistered job) {
             Subject subject = new Subject(0, job.jobModifyIndex(), -1);

@@ -4,9 +4,9 @@ import dev.steppe.model.field.FieldType;
 import dev.steppe.model.job.JobKey;
 
 /**
- * A waiting job to which the leader gives the room that the ends of one entry free on a node.
+ * A waiting job to which the leader gives the capacity that one entry's ended allocations free on a node.
  *
- * @param jobModifyIndex of the version that waits
+ * @param jobModifyIndex the job modify index of the version that waits
  * @param count the most allocations that it gets
  */
 public record Heir(String nodeId, JobKey job, long jobModifyIndex, int count) {

@@ -48,7 +48,10 @@ public record NodeReport(String nodeId, List<ReportItem> items) {
         return ReportItem.ofTaskStates(states.id(), states.packed());
     }
 
-    /** Whether it has task states and no status. These tell nothing about the node, which need not even exist. */
+    /**
+     * Whether the report has task states and no status. Task states imply nothing about the node, which need not even
+     * exist.
+     */
     public boolean hasOnlyStates() {
         for (int i = 0; i < items.size(); i++) {
             if (items.get(i).hasStatus()) {

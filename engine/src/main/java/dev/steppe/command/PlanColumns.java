@@ -25,7 +25,7 @@ public final class PlanColumns extends AbstractList<Numbered> implements RandomA
     private static final int PLACE_ROW = 6;
     private static final int WIDTH = 7;
 
-    /** Of each plan: its {@link JobKey} if it is single, and otherwise its record. */
+    /** For each plan, its {@link JobKey} if it is single, and otherwise its record. */
     private final Object[] objects;
 
     private final long[] numbers;

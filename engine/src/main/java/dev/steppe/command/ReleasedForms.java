@@ -33,7 +33,7 @@ final class ReleasedForms {
             case SubmitWithPriority submit ->
                 new Submit(item(submit.submission()).with(Submission.EVAL_PRIORITY, submit.evalPriority()));
             case StageWithSource stage -> stage.stage().withSource(stage.source());
-            // The releases refused an empty event as unreadable, but the option would take it for none.
+            // Earlier releases refused an empty event as unreadable, but the option would treat it as no event.
             case ScaleWithEvent scale ->
                 scale.scaling().withEvent(scale.event().lengthBytes() == 0 ? Opaque.of("?") : scale.event());
             case DispatchJob dispatch -> new Dispatch(item(dispatch));

@@ -54,7 +54,7 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
     public static final Field<Boolean> FAILING =
             FIELDS.declare(4, FieldType.FLAG, false, Field.TAGGED_LEVEL, "know which replicas are failing");
 
-    /** What a running allocation says about its progress; empty keeps what it said before. */
+    /** The progress that a running allocation reports; empty keeps the previous progress. */
     public static final Field<String> PROGRESS =
             FIELDS.declare(5, FieldType.TEXT, "", Field.TAGGED_LEVEL, "keep the progress of an allocation");
 
@@ -62,7 +62,7 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
     public static final Field<Opaque> RESULT =
             FIELDS.declare(6, FieldTypes.OPAQUE, Opaque.NONE, Field.TAGGED_LEVEL, "keep the result of a task");
 
-    /** A failure that no further attempt is to follow. */
+    /** Whether the failure is permanent, so that no further attempt follows. */
     public static final Field<Boolean> PERMANENT =
             FIELDS.declare(7, FieldType.FLAG, false, Field.TAGGED_LEVEL, "let work fail for good");
 
@@ -85,7 +85,7 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
         this(id, client, health, History.Tasks.UNHEARD);
     }
 
-    /** The allocation has ended with this outcome. */
+    /** A report that the allocation has ended with this outcome. */
     public static ReportItem ended(AllocationId id, Outcome outcome) {
         ClientStatus client = outcome == Outcome.SUCCEEDED ? ClientStatus.COMPLETE : ClientStatus.FAILED;
         return new ReportItem(id, client, Health.UNKNOWN).withEnding(outcome);
@@ -96,12 +96,12 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
         return new ReportItem(id, ClientStatus.UNKNOWN, Health.UNKNOWN).withTaskStates(states);
     }
 
-    /** False for an item of {@link #ofTaskStates}. */
+    /** Whether the item reports a status; false for an item of {@link #ofTaskStates}. */
     public boolean hasStatus() {
         return client != ClientStatus.UNKNOWN || fields.size() != 1 || !fields.has(TASK_STATES);
     }
 
-    /** One of {@link #ENDINGS}; null if the client status says everything, or is not terminal. */
+    /** The outcome, one of {@link #ENDINGS}; null if the client status alone gives the outcome, or is not terminal. */
     public @Nullable Outcome ending() {
         return client.isTerminal() ? fields.get(ENDING).orElse(null) : null;
     }
@@ -111,14 +111,14 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
         return fields.get(MESSAGE);
     }
 
-    /** Null keeps the stored states, and {@link PackedTaskStates#NONE} deletes them. */
+    /** The reported task states. Null keeps the stored states, and {@link PackedTaskStates#NONE} deletes them. */
     public @Nullable PackedTaskStates taskStates() {
         return fields.get(TASK_STATES).orElse(null);
     }
 
     /**
      * Whether the running allocation does not serve just now, because a check fails or a task awaits its restart.
-     * Unlike the health, this is no verdict: each report of a status states it anew.
+     * Unlike the health, this is not a final verdict: each report of a status states it anew.
      */
     public boolean isFailing() {
         return client == ClientStatus.RUNNING && fields.get(FAILING);
@@ -145,7 +145,7 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
         return with(fields.with(TASK_STATES, Optional.of(states)));
     }
 
-    /** The same with another value of a field. */
+    /** A copy with another value of a field. */
     public <T> ReportItem with(Field<T> field, T value) {
         return with(fields.with(field, value));
     }

@@ -1,6 +1,6 @@
 package dev.steppe.command;
 
-/** In which capacity something is requested. Every command and every request is listed for one role. */
+/** The role in which something is requested. Every command and every request is listed for one role. */
 public enum Role {
     /** Runs the tasks of a node, and reports about them. */
     NODE,

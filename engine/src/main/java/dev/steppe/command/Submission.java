@@ -22,13 +22,13 @@ public record Submission(Job job, long checkIndex, long submitTimeMs, Fields fie
     public static final FieldSet FIELDS = new FieldSet("a submission");
 
     /**
-     * The jobs that this job awaits and that were submitted with it. It begins a new run, even if it is unchanged, if
-     * one of them has begun one since it met the dependency.
+     * The jobs that this job awaits and that were submitted with it. This job begins a new run, even if it is
+     * unchanged, if one of those jobs has begun a new run since the dependency was met.
      */
     public static final Field<List<String>> TOGETHER_IDS =
             FIELDS.declare(1, FieldType.TEXTS, List.of(), 4, "submit the steps of a pipeline");
 
-    /** What the job keeps of the version that it replaces. */
+    /** The values that the job keeps from the version that it replaces. */
     public static final Field<Preservation> PRESERVATION = FIELDS.declare(
             2,
             FieldType.oneOf(List.of(
@@ -44,10 +44,10 @@ public record Submission(Job job, long checkIndex, long submitTimeMs, Fields fie
     public static final Field<Integer> EVAL_PRIORITY =
             FIELDS.declare(3, FieldType.NUMBER, 0, 2, "set the priority of an evaluation");
 
-    /** The file that the job was made of, as a value of the table of job sources. It is stored if the job is. */
+    /** The file that the job was parsed from, as a value of the table of job sources. It is stored if the job is. */
     public static final Field<Opaque> SOURCE = FIELDS.declare(4, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
 
-    /** The tasks that are submitted in place of the job, which is that of any task of their shape. */
+    /** The tasks that are submitted in place of the job. The job is then that of any task with their shape. */
     public static final Field<List<WaitingTask>> TASKS =
             FIELDS.declare(5, WaitingTask.TYPE.list(), List.of(), Field.TAGGED_LEVEL, "run tasks");
 
@@ -62,7 +62,7 @@ public record Submission(Job job, long checkIndex, long submitTimeMs, Fields fie
         this(job, checkIndex, submitTimeMs, Fields.NONE);
     }
 
-    /** The same with another value of a field. */
+    /** A copy with another value of a field. */
     public <T> Submission with(Field<T> field, T value) {
         return value.equals(fields.get(field))
                 ? this

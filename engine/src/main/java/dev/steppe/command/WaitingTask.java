@@ -9,10 +9,10 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.SpecSettings;
 
 /**
- * What tells a task from the others of its shape.
+ * The fields in which a task differs from the other tasks of its shape.
  *
  * @param name the id of its job without {@link #PREFIX}
- * @param startMs it does not start before this time of the leader's wall clock; 0 = at once
+ * @param startMs the task does not start before this time of the leader's wall clock; 0 = at once
  */
 public record WaitingTask(String name, Opaque input, long startMs) {
     /** The id of each task's job begins with this. */
@@ -21,7 +21,9 @@ public record WaitingTask(String name, Opaque input, long startMs) {
     /** The most tasks of one submission. */
     public static final int LISTED_MAX = 1_024;
 
-    /** The most tasks of one submission if they have start times. The start of each reads all that wait with it. */
+    /**
+     * The most tasks of one submission if they have start times. Starting one task reads all tasks that wait with it.
+     */
     public static final int TIMED_MAX = 128;
 
     private static final int NAME_MAX_CHARS = 128;
@@ -50,7 +52,7 @@ public record WaitingTask(String name, Opaque input, long startMs) {
         return startMs != 0;
     }
 
-    /** The same task once its start time has come. */
+    /** A copy without the start time, for use once that time has come. */
     public WaitingTask withoutStartTime() {
         return new WaitingTask(name, input);
     }
@@ -69,7 +71,7 @@ public record WaitingTask(String name, Opaque input, long startMs) {
         return new JobKey(namespace, PREFIX + name);
     }
 
-    /** Its job, which shares the template of {@code shape}, a job of another task. */
+    /** The task's job, which shares the template of {@code shape}, the job of another task. */
     public Job jobLike(Job shape) {
         JobKey key = keyIn(shape.key().namespace());
         Meta settings = shape.settings().withBytes(SpecSettings.INPUT, input);

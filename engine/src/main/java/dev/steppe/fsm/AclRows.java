@@ -149,7 +149,10 @@ final class AclRows {
                 : "another token has the same secret";
     }
 
-    /** Null also for an unreadable row, which can then be replaced or deleted. */
+    /**
+     * The value under {@code key}; null if the row is missing or unreadable. An unreadable row can thus be replaced or
+     * deleted.
+     */
     private static <V> @Nullable V readable(KeyValueTable<String, V> table, StateReads state, String key) {
         try {
             KeyValue row = table.stored(state, key);

@@ -24,7 +24,9 @@ final class Admission {
         REVERT,
         DISPATCH,
         SCALE_UP,
-        /** Starts nothing, so a job that breaks later rules of its namespace can still shrink. */
+        /**
+         * Lowers a count. This starts nothing, so it is allowed even if the job breaks newer rules of its namespace.
+         */
         SCALE_DOWN,
         /** The region itself starts the child of a periodic job. */
         LAUNCH
@@ -52,7 +54,7 @@ final class Admission {
         return isNewSpec ? JobReferences.check(state, job) : null;
     }
 
-    /** Only the engine writes the job of a backlog. */
+    /** Refuses a write to the job of a backlog, which only the engine may write. */
     private static @Nullable Refusal checkBacklog(StateReads state, JobKey key) {
         JobVersion current = key.id().startsWith(TaskCommands.BACKLOG_PREFIX) ? state.job(key) : null;
         return current != null && current.spec().holdsTasks() ? Refusal.of(RefusalCode.JOB_HOLDS_TASKS, key) : null;
@@ -68,7 +70,10 @@ final class Admission {
                 : null;
     }
 
-    /** A pool that is not stored vanishes with its last node; its jobs stay, and wait for the next node. */
+    /**
+     * Whether the job is new, is restarted or changes its pool. A submission that keeps its pool is not checked,
+     * because a pool that is not stored vanishes with its last node, while its jobs stay and wait for the next node.
+     */
     private static boolean isNewToPool(StateReads state, Job job) {
         JobVersion current = state.job(job.key());
         return current == null

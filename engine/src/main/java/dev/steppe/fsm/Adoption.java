@@ -58,7 +58,7 @@ public final class Adoption {
     private final boolean mayOverfill;
     private final Function<Job, @Nullable Refusal> policy;
     private final Set<JobKey> keys = new HashSet<>(); // look-up only
-    /** The jobs so far that later ones may name as dependencies. */
+    /** The jobs checked so far that later jobs of the request may name as dependencies. */
     private final Set<JobKey> awaitable = new HashSet<>(); // look-up only
 
     private final Map<Integer, NodeLoad> loads = new HashMap<>(); // look-up only
@@ -85,7 +85,7 @@ public final class Adoption {
                             JobRows.next(null, job, version, version, entry.specHash(job), entry.index()),
                             command.submitTimeMs())
                     .withStable(job.hasDeployments(), entry.index());
-            entry.state().putJob(row); // It runs, so it awaits no dependency.
+            entry.state().putJob(row); // The job already runs, so it awaits no dependency.
             Dependencies.adopt(entry, row);
             entry.createEvaluation(row, Evaluation.Trigger.JOB_REGISTER, 0, 0);
             store(entry.state(), row, adopted.running(), entry.term(), entry.index(), entry.nowMs());
@@ -95,8 +95,8 @@ public final class Adoption {
     }
 
     /**
-     * Stores allocations of {@code job} that fit. Their ids continue the rows of the last plan, below those of the
-     * next.
+     * Stores running allocations of {@code job} that have passed the checks. Their ids follow the rows of the last
+     * plan, and are below the ids of the next plan.
      */
     public static void store(StateTx state, JobVersion job, List<Running> rows, long term, long index, long nowMs) {
         long sequence = lastSequence(state, term);
@@ -123,7 +123,10 @@ public final class Adoption {
         state.putPlacementIndex(job.key(), index);
     }
 
-    /** The same for allocations that have done their work. They hold nothing. */
+    /**
+     * Stores allocations of {@code job} that have already succeeded, with ids as in {@link #store}. They hold no
+     * resources.
+     */
     public static void storeSucceeded(
             StateTx state, JobVersion job, List<Succeeded> rows, long term, long index, long nowMs) {
         long sequence = lastSequence(state, term);
@@ -261,7 +264,7 @@ public final class Adoption {
         return lack == null ? null : misfit(row.nodeId(), lack);
     }
 
-    /** What follows the name of running work that lacks something on its node. */
+    /** The message that follows the name of a running allocation that does not fit its node. */
     public static String misfit(String nodeId, String lack) {
         return "does not fit on node " + nodeId + ": " + lack + "; correct the node or the job, or leave the work out";
     }

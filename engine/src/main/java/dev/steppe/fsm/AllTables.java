@@ -65,6 +65,8 @@ import java.util.TreeMap;
  *   <li>{@code queue/weight/NAME}: the namespace's weight in the queue.
  *   <li>{@code queue/policy}: {@code QueuePolicy}.
  *   <li>{@code queue-use/NAME}: {@code StoredUse} of the namespace.
+ *   <li>{@code time-limits/region}: {@code TimeLimitPolicy}.
+ *   <li>{@code time-limits/pool/NAME}: {@code TimeLimitPolicy}. Owned by the pool.
  *   <li>{@code node-pool/NAME}: {@code NodePoolDetails}. Owned by the pool.
  *   <li>{@code volume/NAMESPACE/ID}: {@code VolumeDetails}. Owned by the volume.
  *   <li>{@code variable/NAMESPACE/PATH}: variable, encrypted by the agent.
@@ -95,6 +97,7 @@ import java.util.TreeMap;
  *   <li>{@code queue/kept-room}: {@code KeptRoom}. Deleted by the leader.
  *   <li>{@code report-message/ALLOCATION}: the message of a report. Owned by the allocation. Written below level 5.
  *   <li>{@code worker-session/NODE}: the id of its worker's session. Owned by the node.
+ *   <li>{@code worker-closed/NODE}: empty; the node's session is closed. Owned by the node.
  *   <li>{@code worker-removed}: empty; has the index of the last removal of a node with a session.
  *   <li>{@code version-tag/NAMESPACE/JOB/VERSION}: {@code TagDetails}. Owned by the version.
  *   <li>{@code scaling/NAMESPACE/JOB/}: {@code ScalingHistory}: each group's last 20 events. Owned by the job.
@@ -121,7 +124,7 @@ import java.util.TreeMap;
  * </ul>
  */
 public final class AllTables {
-    /** Every table: what the garbage collector scans, and what must have a golden file. */
+    /** Every table. The garbage collector scans these tables, and each must have a golden file. */
     public static final List<KeyValueTable<?, ?>> ALL = List.of(
             Namespace.TABLE,
             Tables.NAMESPACES_DECLARED,
@@ -209,7 +212,7 @@ public final class AllTables {
 
     private AllTables() {}
 
-    /** Whether the row is of a table, and its owner is gone. */
+    /** Whether the row belongs to a known table and its owner is gone. */
     public static boolean isOrphan(StateReads state, KeyValue row) {
         // No prefix begins with another, so only the nearest one below the key can match.
         Map.Entry<String, KeyValueTable<?, ?>> nearest = BY_PREFIX.floorEntry(row.key());

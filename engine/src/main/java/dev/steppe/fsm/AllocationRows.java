@@ -55,13 +55,13 @@ final class AllocationRows {
             return;
         }
         Allocation.Status before = row.status();
-        // Its node is down, so that its client cannot report how it ended.
+        // The node is down, so its client cannot report how the allocation ended.
         boolean isLostNow = stop.lost() && !before.client().isTerminal();
         StopCause cause = causeOf(entry, row, stop.reason());
         AllocationDraft draft = row.draft(entry.index());
         if (isLostNow || followUpEvalId != 0) {
             History history = isLostNow && !row.isServerTerminal() ? withLoss(entry, row) : row.history();
-            // The wait for a silent shutdown is over, and must not begin again as that for a lost allocation.
+            // The wait for a silent shutdown is over, and must not restart as the wait for a lost allocation.
             boolean hasWaited = row.isServerTerminal() && entry.state().follows(ApplyRule.SILENT_SHUTDOWNS_ARE_AWAITED);
             draft.history(history.withStates(
                     isLostNow ? withServerState(entry, history, ClientStatus.LOST) : history.states(),
@@ -80,7 +80,7 @@ final class AllocationRows {
         write(entry, row);
     }
 
-    /** The stop of an allocation that has ended does not change its outcome. */
+    /** The cause to store for a stop. Stopping an allocation that has already ended does not change its outcome. */
     private static StopCause causeOf(EntryTx entry, AllocationEdit row, Plan.StopReason reason) {
         if (row.isTerminal() && entry.state().follows(ApplyRule.ALLOCATIONS_HAVE_OUTCOMES)) {
             if (row.status().cause() != StopCause.NONE) {
@@ -106,7 +106,10 @@ final class AllocationRows {
         write(entry, row);
     }
 
-    /** Stops the successor of a move whose predecessor goes on. No loss is counted, as nothing replaces it. */
+    /**
+     * Stops the successor of a move whose predecessor keeps running. No loss is counted, as nothing replaces the
+     * successor.
+     */
     static void giveUp(EntryTx entry, AllocationEdit row, boolean isLost) {
         Allocation.Status before = row.status();
         History history = row.history();
@@ -120,7 +123,7 @@ final class AllocationRows {
         write(entry, row);
     }
 
-    /** The history of a live allocation, with the loss counted that it is about to suffer. */
+    /** The history of a live allocation that is about to be lost, with that loss counted. */
     private static History withLoss(EntryTx entry, AllocationEdit row) {
         History history = row.history();
         JobVersion job = entry.state().follows(ApplyRule.LOSSES_ARE_BOUNDED)
@@ -131,7 +134,10 @@ final class AllocationRows {
                 : history.withTracker(history.tracker().withLossCount(Losses.countAfterLoss(job, row.record())));
     }
 
-    /** A drain that reaches its deadline may end before the plans that stop its last allocations. */
+    /**
+     * The cause of a migration: a drain, a move or a request. A past drain counts too, because a drain that reaches its
+     * deadline may end before the plans that stop its last allocations.
+     */
     private static StopCause migrationOf(EntryTx entry, AllocationEdit row) {
         NodeRow node = entry.state().node(row.nodeId());
         if (node != null && node.eligibility() == NodeRow.Eligibility.DRAINING) {
@@ -144,7 +150,9 @@ final class AllocationRows {
         return wasDrained ? StopCause.DRAINED : StopCause.REQUESTED;
     }
 
-    /** Evicts a live allocation for the placement {@code by}; null if its node has shrunk. */
+    /**
+     * Evicts a live allocation for the placement {@code by}, which is null if the cause is that the node has shrunk.
+     */
     static void evict(EntryTx entry, AllocationEdit row, @Nullable AllocationId by) {
         StopCause cause = by == null ? StopCause.NODE_SHRUNK : StopCause.PREEMPTED;
         History history = row.history();
@@ -163,7 +171,9 @@ final class AllocationRows {
         endShutdown(entry, row, client, entry.nowMs());
     }
 
-    /** The same for an allocation whose loss counts from {@code lostAtMs}. */
+    /**
+     * Ends a shutdown without a report from the client. If the allocation is lost, the loss is dated {@code lostAtMs}.
+     */
     static void endShutdown(EntryTx entry, AllocationEdit row, ClientStatus client, long lostAtMs) {
         if (row.isOverdue()) {
             TimeLimits.end(entry, row);
@@ -191,13 +201,13 @@ final class AllocationRows {
         row.write();
     }
 
-    /** Writes another history; status and time of a failure stay. */
+    /** Replaces the allocation's history. Its status and the time of a failure are unchanged. */
     static void putHistory(EntryTx entry, AllocationEdit row, History history) {
         row.draft(entry.index()).history(history);
         row.write();
     }
 
-    /** Adds {@code transition} to what is requested for the allocation. */
+    /** Adds {@code transition} to the transitions that are requested for the allocation. */
     static void request(EntryTx entry, AllocationEdit row, History.Transition transition) {
         History.Transition requested = row.transition().and(transition);
         if (!requested.equals(row.transition())) {

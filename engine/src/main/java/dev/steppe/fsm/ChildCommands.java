@@ -83,7 +83,7 @@ final class ChildCommands {
         return parent.stopped() ? Refusal.of(RefusalCode.PARENT_STOPPED, key) : null;
     }
 
-    /** The same for a launch. */
+    /** Why {@code parent}, the row of {@code key}, cannot launch a periodic child; null if it can. */
     static @Nullable Refusal checkPeriodic(JobKey key, @Nullable JobVersion parent) {
         if (parent == null || parent.spec().lineage().periodic() == null) {
             return Refusal.of(RefusalCode.JOB_NOT_PERIODIC, key);
@@ -101,7 +101,7 @@ final class ChildCommands {
         return ofOneRegion(state, child(spec, key, meta, withPayload(spec.opaque(), item.payload()), lineage));
     }
 
-    /** Whether the meta of the dispatch spells settings, such as dependencies, which no submission has checked. */
+    /** Whether the meta of the dispatch contains settings, such as dependencies, which no submission has checked. */
     static boolean spellsSettings(ChildRequest item, StateReads state) {
         return SettingSet.mayHaveSettings(item.meta())
                 && state.follows(ApplyRule.DISPATCHED_SETTINGS_ARE_CHECKED)
@@ -156,7 +156,10 @@ final class ChildCommands {
                 .anyMatch(child -> entry.state().isUnderWay(child.key()) || isOverdue(entry.state(), child));
     }
 
-    /** Work that was stopped at its time limit runs until its end is reported, and may be retried then. */
+    /**
+     * Whether an allocation of the child was stopped at its time limit. It runs until its end is reported, and may be
+     * retried then.
+     */
     private static boolean isOverdue(StateReads state, JobVersion child) {
         for (AllocationCursor row = state.cursorOfJob(child.key()); row.next(); ) {
             if (row.isOverdue()) {
@@ -170,7 +173,9 @@ final class ChildCommands {
         return parent.instance(key, key.id(), meta).withOpaqueAndLineage(opaque, lineage);
     }
 
-    /** A parent that is rolled out over regions launches its children in each region by itself. */
+    /**
+     * Makes the child a job of one region: a multi-region parent launches its children in each region independently.
+     */
     private static Job ofOneRegion(StateReads state, Job child) {
         return child.multiregion() != null && state.follows(ApplyRule.ROLLOUTS_WAIT_FOR_DEPLOYMENTS_ONLY)
                 ? child.withMultiregion(null)

@@ -19,7 +19,7 @@ public record CollectedAllocation(
         long evaluationId,
         @Nullable TaskStatesRow taskStates,
         Fields fields) {
-    /** Without details. */
+    /** Wraps an allocation without any details. */
     public static CollectedAllocation of(Allocation row) {
         return new CollectedAllocation(row, "", 0, null, Fields.NONE);
     }

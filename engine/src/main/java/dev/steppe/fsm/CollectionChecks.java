@@ -6,9 +6,9 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 
-/** Tells apply which of the rows that a collection names are removed. */
+/** Decides in apply which of the rows that a collection names are removed. */
 sealed interface CollectionChecks permits CollectionDecision, OldCollectionPolicy {
-    /** Whether the job goes with all of its versions, of which this is the current one. */
+    /** Whether the job is removed with all of its versions; {@code current} is its current version. */
     boolean isCollectable(JobVersion current);
 
     boolean isCollectable(Allocation row);

@@ -49,7 +49,7 @@ final class CollectionCommands {
                 RunEnds.beforeRemoval(entry, current);
                 state.purgeJob(key);
             } else if (current != null && isDecided) {
-                kept.add(key); // The leader has chosen its rows only because the job was to go.
+                kept.add(key); // The leader chose the job's rows only because it expected the job to go.
             }
         }
         List<AllocationId> silent = isDecided ? command.fields().get(DecisionFields.SILENT) : command.allocations();

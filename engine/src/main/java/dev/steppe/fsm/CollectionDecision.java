@@ -28,7 +28,10 @@ final class CollectionDecision implements CollectionChecks {
         this.viewIndex = viewIndex;
     }
 
-    /** A tag changes the modify index of its version, which need not be the current one. */
+    /**
+     * Whether the job is idle, unchanged since the leader's view, and without a new dependent. All versions are
+     * checked, since a tag changes the modify index of its own version, which need not be the current one.
+     */
     @Override
     public boolean isCollectable(JobVersion current) {
         JobKey key = current.key();
@@ -55,8 +58,9 @@ final class CollectionDecision implements CollectionChecks {
     }
 
     /**
-     * A new version may need the row, such as finished work when a stopped job is started again. No version needs the
-     * stopped allocations of a service, which would otherwise pile up while it is scaled all the time.
+     * Whether the allocation may be removed. A new version of its job may need the row, such as finished work when a
+     * stopped job is started again. No version needs the stopped allocations of a service, which would otherwise pile
+     * up while it is scaled all the time.
      */
     @Override
     public boolean isCollectable(Allocation row) {
@@ -89,7 +93,10 @@ final class CollectionDecision implements CollectionChecks {
                 && state.volumes().stream().noneMatch(volume -> NodeCommands.isOn(volume, row));
     }
 
-    /** A node that has returned, or a worker that has opened a session, may yet report the end. */
+    /**
+     * Whether the allocation and its node are unchanged since the leader's view. A node that has returned since, or a
+     * worker that has opened a session, may yet report the end.
+     */
     @Override
     public boolean hasEndedInSilence(Allocation row) {
         NodeRow node = state.node(row.nodeId());

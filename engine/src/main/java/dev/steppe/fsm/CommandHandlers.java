@@ -7,7 +7,7 @@ import dev.steppe.verify.PlanVerifier;
 import dev.steppe.verify.SinglePlacementCheck;
 import java.util.function.ToLongFunction;
 
-/** Those handlers of commands that have state or collaborators, for one state machine. Owned by the apply agent. */
+/** The command handlers of one state machine that have state or collaborators. Owned by the apply agent. */
 final class CommandHandlers {
     final LegacyAdmission legacy = new LegacyAdmission();
     final SinglePlacementCheck heirs = new SinglePlacementCheck();

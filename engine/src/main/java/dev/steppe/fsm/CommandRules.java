@@ -40,7 +40,7 @@ public final class CommandRules {
     /** Longest identifier in a request, in characters. */
     static final int NAME_MAX_CHARS = 128;
 
-    /** Apply relies on what it has written into these tables. */
+    /** The tables that no request may write, because apply relies on the rows that it has written there. */
     private static final List<KeyValueTable<?, ?>> OF_APPLY =
             List.of(Backlog.TABLE, TaskChunk.TABLE, TaskIndex.TABLE, NextNames.TABLE);
 
@@ -55,7 +55,10 @@ public final class CommandRules {
         return refusal;
     }
 
-    /** The refusal of a heartbeat of these nodes, at least one: they never registered, or were collected since. */
+    /**
+     * The refusal of a heartbeat from unknown nodes, which never registered or were collected since. The list is not
+     * empty.
+     */
     public static Refusal notRegistered(List<String> nodeIds) {
         Refusal refusal = name("node id", nodeIds.get(0));
         return refusal != null
@@ -234,7 +237,8 @@ public final class CommandRules {
     }
 
     /**
-     * Handlers skip missing nodes instead, because the leader's own proposals may name rows that were just collected.
+     * Refuses a request that names an unknown node. Handlers skip missing nodes instead, because the leader's own
+     * proposals may name rows that were just collected.
      */
     static @Nullable Refusal knownNodes(List<String> nodeIds, ValidationContext context) {
         Refusal refusal = nodeIds(nodeIds);
@@ -253,7 +257,7 @@ public final class CommandRules {
         return null;
     }
 
-    /** Of all keys, a node may write the task states of its allocations. */
+    /** Checks that a node writes only the task states of its own allocations. */
     static @Nullable Refusal ownTaskStates(WriteKeyValues command, NodeScope scope) {
         for (WriteKeyValues.Write write : command.writes()) {
             AllocationId id = TaskStateKeys.allocationOf(write.key());
@@ -271,7 +275,7 @@ public final class CommandRules {
         return null;
     }
 
-    /** Whether the job has more of a rollout strategy than level 0 knows. */
+    /** Whether the job's rollout strategy has settings that level 0 does not know. */
     static boolean hasStrategy(Command.StageJob command) {
         Multiregion multiregion = command.spec().multiregion();
         return multiregion != null && !multiregion.isBasic();

@@ -26,7 +26,7 @@ public final class CommandType<C extends Command> {
 
     /** Returns whether the rights of a client token suffice for a command or request. */
     public interface Grant<C> {
-        /** {@code view} is the state against which it is checked. */
+        /** Decides against the state in {@code view}. */
         boolean isGranted(C command, Rights rights, StateView view);
     }
 
@@ -119,7 +119,8 @@ public final class CommandType<C extends Command> {
     }
 
     /**
-     * An entry can overtake the one that raises the level, if the log has declined that; so fields are checked again.
+     * Checks the command's fields against the level, and runs its handler. The fields are checked again here because an
+     * entry can overtake the entry that raises the level, if the log has declined that entry.
      */
     CommandOutcome apply(CommandHandlers handlers, EntryTx entry, Command command) {
         int regionLevel = entry.state().level();
@@ -168,7 +169,10 @@ public final class CommandType<C extends Command> {
             return this;
         }
 
-        /** Apply also refuses the fields that are older than tagged fields below their levels, as the releases did. */
+        /**
+         * Makes apply also refuse the fields that predate tagged fields in a region below their level, as earlier
+         * releases did.
+         */
         Builder<C> refusingOldFields() {
             lowestCheckedLevel = 0;
             return this;
@@ -199,12 +203,15 @@ public final class CommandType<C extends Command> {
             return this;
         }
 
-        /** The same for a capability without a label. */
+        /** Lets a client token propose the commands if it has {@code capability}, which takes no label. */
         Builder<C> grantedBy(Capability capability) {
             return grantedBy((command, rights, view) -> rights.allows(capability));
         }
 
-        /** The same for a capability in the namespace or node pool that {@code label} finds. */
+        /**
+         * Lets a client token propose the commands if it has {@code capability} in the namespace or node pool that
+         * {@code label} returns.
+         */
         Builder<C> grantedBy(Capability capability, Function<C, String> label) {
             return grantedBy((command, rights, view) -> rights.allows(capability, label.apply(command)));
         }
@@ -213,7 +220,7 @@ public final class CommandType<C extends Command> {
             return appliedWith((handlers, entry, command) -> handler.apply(entry, command));
         }
 
-        /** For a handler that is one of the {@link CommandHandlers}. */
+        /** Completes the row with a handler that needs the {@link CommandHandlers}. */
         CommandType<C> appliedWith(Handler<C> handler) {
             return new CommandType<>(this, handler);
         }

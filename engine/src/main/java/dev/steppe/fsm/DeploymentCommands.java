@@ -178,7 +178,7 @@ final class DeploymentCommands {
                 && (deployment.status() == DeploymentStatus.PENDING || deployment.status() == DeploymentStatus.BLOCKED);
     }
 
-    /** A region that waits has a stall time, which stands still while it is held and then starts again. */
+    /** Holds or releases a waiting region. Its stall time is suspended while it is held, and restarts on release. */
     private static void hold(EntryTx entry, Deployment deployment, boolean held) {
         RolloutMembership membership = deployment.membership();
         if (membership != null && membership.isHeld() != held) {

@@ -65,7 +65,7 @@ final class DeploymentTransitions {
                 entry.index());
     }
 
-    /** The groups of the deployment with other goals for some of them. */
+    /** The groups of the deployment, with {@code goals} applied to the groups that they name. */
     static List<Deployment.GroupState> adjusted(Deployment deployment, List<Plan.GroupGoal> goals) {
         List<Deployment.GroupState> groups = new ArrayList<>();
         for (Deployment.GroupState group : deployment.groups()) {
@@ -100,7 +100,7 @@ final class DeploymentTransitions {
                 : group.progressDeadlineMs();
     }
 
-    /** The same group with other canaries, and with its progress deadline restarted if it has one. */
+    /** A copy of the group with {@code canaries}, and with its progress deadline restarted if it has one. */
     static Deployment.GroupState rearmed(
             EntryTx entry, Deployment deployment, Deployment.GroupState group, Deployment.Canaries canaries) {
         long timeoutMs = progressTimeoutMs(entry, deployment, group);
@@ -112,8 +112,9 @@ final class DeploymentTransitions {
     }
 
     /**
-     * Stores other states of the groups. In a region that was complete, a group that is no longer complete has its
-     * progress deadline to recover. The time for which a region has to stay healthy then begins again.
+     * Stores new states of the groups. If the region was complete and a group no longer is, the group's progress
+     * deadline restarts, and it must recover within that time. The time for which the region has to stay healthy then
+     * restarts too.
      */
     static void putGroups(EntryTx entry, Deployment deployment, List<Deployment.GroupState> groups) {
         List<Deployment.GroupState> stored = groups;
@@ -176,7 +177,10 @@ final class DeploymentTransitions {
                         .withMembership(sinceNow(entry, stalling, DeploymentStatus.BLOCKED), entry.index()));
     }
 
-    /** The description that outlasts changes of an open status: that a newer version has begun. Else empty. */
+    /**
+     * The description that survives status changes of an open deployment: the note that a newer version has begun, or
+     * else the empty string.
+     */
     private static String supersessionOf(Deployment open) {
         return open.knowsOfSuccessor() ? open.description() : "";
     }
@@ -197,7 +201,10 @@ final class DeploymentTransitions {
                 : dated;
     }
 
-    /** Marks a deployment as successful, and its version as stable unless that would hide a better one. */
+    /**
+     * Marks a deployment as successful. Its version becomes stable, unless it had no healthy replica and the current
+     * stable version had some.
+     */
     static Deployment succeed(EntryTx entry, Deployment deployment) {
         JobVersion row =
                 entry.state().jobVersion(deployment.job(), deployment.version().jobVersion());
@@ -252,7 +259,7 @@ final class DeploymentTransitions {
         }
     }
 
-    /** Withdraws the staged version of a pending deployment, and uncovers the one below it. */
+    /** Withdraws the staged version of a pending deployment, and uncovers the staged version below it. */
     static void unstage(EntryTx entry, Deployment pending) {
         StagedSpec staged = entry.state().staged(pending.job());
         if (staged != null && staged.of(pending.id()) != null) {
@@ -265,7 +272,7 @@ final class DeploymentTransitions {
         }
     }
 
-    /** Stores what is staged of a job; null = nothing. */
+    /** Stores the staged versions of a job; null removes them. */
     static void setStaged(EntryTx entry, JobKey key, @Nullable StagedSpec staged) {
         if (staged == null) {
             entry.state().dropStaged(key);
@@ -327,7 +334,7 @@ final class DeploymentTransitions {
         return move(entry, deployment, status, reason, reason.code().reason());
     }
 
-    /** The same with a description that says more than {@code reason}. */
+    /** Stores another status, with a description from {@code cause}, which has more detail than {@code reason}. */
     static Deployment move(
             EntryTx entry, Deployment deployment, DeploymentStatus status, StatusReason reason, CodedReason cause) {
         String spelled = ReleasedSpelling.DEPLOYMENT.spell(cause);

@@ -39,7 +39,10 @@ final class DrainCommands {
                 : entry.refused(RefusalCode.DRAIN_INVALID, refusal);
     }
 
-    /** A node that was never drained has no place for the meta. */
+    /**
+     * Cancels the drains and stores the meta with each node's last drain. A node that was never drained has no record
+     * for the meta.
+     */
     static CommandOutcome cancel(EntryTx entry, Command.CancelDrain command) {
         List<String> nodeIds = command.eligibility().nodeIds();
         for (NodeRow node : NodeCommands.named(entry, nodeIds)) {
@@ -64,7 +67,7 @@ final class DrainCommands {
         return outcome;
     }
 
-    /** Skips nodes whose drain was cancelled, and those that are not empty. */
+    /** Completes the drains of the nodes. Skips a node whose drain was cancelled, or that is not empty. */
     static CommandOutcome finish(EntryTx entry, Command.FinishDrain command) {
         if (!entry.state().follows(ApplyRule.DRAINS_EMPTY_NODES)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "drain nodes");
@@ -83,8 +86,8 @@ final class DrainCommands {
     }
 
     /**
-     * The allocations of the command that may be marked. The drainer has decided on an earlier state, so the deadline
-     * may have been put off since, or a canary promoted.
+     * The allocations of the command that may be marked. The drainer decided on an earlier state, so the deadline may
+     * have been postponed since, or a canary promoted.
      */
     static List<AllocationId> spared(EntryTx entry, Command.MarkAllocations command) {
         StateTx state = entry.state();
@@ -108,7 +111,10 @@ final class DrainCommands {
                 || !isPaced(entry, row);
     }
 
-    /** At level 4 the budget is checked again. During an update, plans that have not seen the marks are refused. */
+    /**
+     * The allocations that the disruption budget allows to mark, which level 4 checks again in apply. During an update,
+     * plans that have not seen the marks are refused.
+     */
     private static List<AllocationId> sparedByBudget(EntryTx entry, Command.MarkAllocations command) {
         StateTx state = entry.state();
         SortedMap<JobKey, Optional<OldDisruptionBudget>> budgets = new TreeMap<>();
@@ -143,7 +149,7 @@ final class DrainCommands {
                 && !row.history().transition().migrate();
     }
 
-    /** Empty unless the job is a service. */
+    /** The disruption budget of the job; empty unless the job is a service. */
     private static Optional<OldDisruptionBudget> budgetOf(StateTx state, JobKey key) {
         JobVersion job = state.job(key);
         return job != null && job.spec().type() == JobType.SERVICE

@@ -45,7 +45,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         this(new StateStore(), published);
     }
 
-    /** The same; {@code history} receives allocations that are collected. */
+    /** An empty state at the newest level. {@code history} receives the allocations that are collected. */
     public EngineFsm(Consumer<StateView> published, HistorySink history) {
         this(new StateStore(), published, history);
     }
@@ -60,12 +60,12 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         this(store, published, HistorySink.NONE);
     }
 
-    /** The same; {@code history} receives allocations that are collected. */
+    /** Continues from {@code store}. {@code history} receives the allocations that are collected. */
     public EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history) {
         this(store, published, history, ReplayAudit.silent());
     }
 
-    /** The same for a server that replays its log. */
+    /** Continues from {@code store} on a server that replays its log; {@code audit} observes the replay. */
     public EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history, ReplayAudit audit) {
         this(store, published, history, audit, true);
     }
@@ -101,7 +101,10 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         }
     }
 
-    /** Applies one command and returns its outcome; both see the entry with the {@link LogShift} of the state. */
+    /**
+     * Applies one command and returns its outcome. The handler and the outcome use the entry's position plus the
+     * {@link LogShift} of the state.
+     */
     public CommandOutcome apply(EntryPosition at, Command command) {
         LogShift shift = store.tx().shift();
         shifted.at(at.index() + shift.index(), at.term() + shift.term(), at.logTimeMs() + shift.logTimeMs());
@@ -134,7 +137,10 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         return wasRequested;
     }
 
-    /** The steps along dependencies, and the new evaluations, of all entries that this instance has applied. */
+    /**
+     * The number of steps along dependencies plus the number of new evaluations, over all entries that this instance
+     * has applied.
+     */
     public long workCount() {
         return workCount;
     }
@@ -170,7 +176,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         return imageOf(view);
     }
 
-    /** An image of {@code view}, with all that the history has received so far. O(1). */
+    /** An image of {@code view}, with everything that the history has received so far. O(1). */
     public SnapshotImage imageOf(StateView view) {
         StateImage state = new StateImage(view);
         SnapshotImage past = history.capture();

@@ -101,9 +101,9 @@ final class EntryTx implements ApplyTx {
         return taken;
     }
 
-    /** What an evaluation is created for; the job may no longer exist. */
+    /** The subject and trigger of a new evaluation; the job may no longer exist. */
     record EvaluationRequest(JobKey job, JobType type, int priority, Evaluation.Trigger trigger, String nodeId) {
-        /** For {@code job} in its current version. */
+        /** A request for the current version of {@code job}. */
         static EvaluationRequest of(JobVersion job, Evaluation.Trigger trigger) {
             return new EvaluationRequest(
                     job.key(), job.spec().type(), job.spec().priority(), trigger, "");
@@ -117,12 +117,12 @@ final class EntryTx implements ApplyTx {
                     : new EvaluationRequest(earlier.job(), earlier.type(), earlier.priority(), trigger, "");
         }
 
-        /** The same with a priority that a request has named. */
+        /** A copy with the priority that a request has named. */
         EvaluationRequest withPriority(int newPriority) {
             return new EvaluationRequest(job, type, newPriority, trigger, nodeId);
         }
 
-        /** The same for one node; empty = none. */
+        /** A copy for one node; empty = none. */
         EvaluationRequest on(String newNodeId) {
             return new EvaluationRequest(job, type, priority, trigger, newNodeId);
         }
@@ -133,7 +133,10 @@ final class EntryTx implements ApplyTx {
         return state;
     }
 
-    /** Makes each server take a snapshot once this entry is committed. No part of the state, so it needs no level. */
+    /**
+     * Makes each server take a snapshot once this entry is committed. The request is not part of the state, so it needs
+     * no level.
+     */
     void requestSnapshot() {
         isSnapshotRequested = true;
     }
@@ -341,7 +344,7 @@ final class EntryTx implements ApplyTx {
         return new CommandOutcome.Done(index, effect(EntryEffect.Subject.ofJob(state.job(job))));
     }
 
-    /** The same with the indexes that the deployment has now. */
+    /** A successful outcome with the indexes that the deployment has now. */
     CommandOutcome doneForDeployment(Deployment before) {
         return new CommandOutcome.Done(index, effectOn(state.deployment(before.id())));
     }
@@ -354,7 +357,7 @@ final class EntryTx implements ApplyTx {
                 index, new EntryEffect(firstEvalId(), evaluationCount, EntryEffect.Subject.NONE, rows, isConflict));
     }
 
-    /** The effect of an entry that has left the deployment so. */
+    /** The effect of an entry after which the deployment is {@code after}. */
     EntryEffect effectOn(@Nullable Deployment after) {
         return effect(
                 after == null

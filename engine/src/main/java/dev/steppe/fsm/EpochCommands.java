@@ -6,7 +6,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.time.Epoch;
 import dev.steppe.state.StateStore;
 
-/** Begins epochs. The timeline is no row, so the store keeps it beside the transaction. */
+/** Begins epochs. The timeline is not a row, so the store keeps it beside the transaction. */
 final class EpochCommands {
     private final StateStore store;
 

@@ -34,7 +34,7 @@ final class EvaluationCommands {
         return entry.done();
     }
 
-    /** Skips conclusions that would leave their evaluation pending. */
+    /** Stores the conclusions of evaluations. Skips a conclusion that would leave its evaluation pending. */
     static CommandOutcome conclude(EntryTx entry, Command.ConcludeEvaluations command) {
         if (command.term() != entry.term()) {
             return entry.refused(RefusalCode.TERM_OVER, "concluded", command.term(), entry.term());
@@ -58,12 +58,15 @@ final class EvaluationCommands {
         return entry.done();
     }
 
-    /** The evaluation of a plan is complete, as all of the plan was committed; it was planned on this view. */
+    /** Completes the evaluation of a fully committed plan, which was made on the view at {@code snapshotIndex}. */
     static void complete(EntryTx entry, long evalId, long snapshotIndex) {
         entry.state().completeEvaluation(evalId, snapshotIndex, entry.index());
     }
 
-    /** An evaluation that stays blocked keeps its row; one that ends may be followed by a new blocked evaluation. */
+    /**
+     * Stores one conclusion. An evaluation that stays blocked keeps its row; an evaluation that ends may be followed by
+     * a new blocked evaluation.
+     */
     private static void conclude(EntryTx entry, Evaluation evaluation, Conclusion conclusion) {
         Waiting waiting = conclusion.waiting();
         boolean waits = conclusion.status() == Evaluation.Status.BLOCKED || waiting.trigger() != null;
@@ -83,7 +86,10 @@ final class EvaluationCommands {
         }
     }
 
-    /** A job that waits already keeps its age; otherwise it begins to wait with {@code answered}. */
+    /**
+     * Since when the job waits. A job that is already blocked keeps its age; otherwise its wait begins with
+     * {@code answered}.
+     */
     private static Blockage.Since since(EntryTx entry, Evaluation answered) {
         if (!entry.state().follows(ApplyRule.WAITING_JOBS_KEEP_THEIR_AGE)) {
             return Blockage.Since.UNKNOWN;

@@ -24,8 +24,8 @@ public final class GlobalStopCommands {
     }
 
     /**
-     * {@code SUPERSEDED} if the job runs in a later version. {@code REFUSED} while a later version is only staged: it
-     * may be withdrawn, and then the earlier version is still to be stopped.
+     * Applies the stop. Returns {@code SUPERSEDED} if the job runs in a later version, and {@code REFUSED} while a
+     * later version is only staged: it may be withdrawn, and then the earlier version is still to be stopped.
      */
     static CommandOutcome stop(EntryTx entry, StopGlobally command) {
         JobKey job = command.stop().job();
@@ -56,8 +56,9 @@ public final class GlobalStopCommands {
     }
 
     /**
-     * A version that lists the stop's region was staged there, unless that was deferred, so its number tells the order.
-     * Only clocks can order other versions, and those that are numbered from 0 again after a purge.
+     * Whether the version is later than the stop. A version that lists the stop's region was staged there, unless that
+     * was deferred, so its number gives the order. Only clocks can order all other versions, and versions that are
+     * numbered from 0 again after a purge.
      */
     private static boolean isLater(EntryTx entry, StopGlobally command, Job spec, long version, long submitTimeMs) {
         Multiregion multiregion = spec.multiregion();

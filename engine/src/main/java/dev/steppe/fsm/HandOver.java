@@ -35,15 +35,16 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Places the {@link Heir}s of an entry in the room that its ends free, and claims them for the session that has
- * reported these ends ({@code engine/docs/internals/hand-over.md}). The leader has chosen them. An heir gets less, or
- * nothing, if its job, its accounts or the node have changed since, or if an end was stored before. Used for one entry.
+ * Places the {@link Heir}s of an entry in the capacity that its ended allocations free, and claims the new allocations
+ * for the session that has reported these ends ({@code engine/docs/internals/hand-over.md}). The leader has chosen the
+ * heirs. An heir gets fewer allocations, or none, if its job, its accounts or the node have changed since, or if an end
+ * was stored before. Used for one entry.
  */
 final class HandOver {
     private final EntryTx entry;
     private final StateTx state;
     private final SinglePlacementCheck check;
-    /** What each node had free before the ends, which may be granted to other jobs. Look-up only. */
+    /** The free capacity of each node before the reported ends; it may be granted to other jobs. Look-up only. */
     private final Map<String, Resources> freeBefore = new HashMap<>();
     /** The new allocations whose names no earlier allocation has had. */
     private final List<AllocationId> claimable = new ArrayList<>();
@@ -120,14 +121,20 @@ final class HandOver {
 
     private record Room(NodeRow node, Resources amount, Held held) {}
 
-    /** A quota or a limit may have been lowered since the leader chose the heir. */
+    /**
+     * How many allocations the limits and the quota admit. Either may have been lowered since the leader chose the
+     * heir.
+     */
     private int admittedCount(JobVersion job, Room room, int countMax) {
         int count = RegionLimits.fittingCount(room.held().limits(), countMax, NamedAmounts.NONE, state);
         QuotaBudget quota = count <= 0 ? null : Quota.budgetOf(state, job.key().namespace());
         return quota == null ? count : quota.fittingCount(Usage.of(room.amount(), room.held()), count);
     }
 
-    /** The ids go on from the last one of this term, up to the first that a later plan may have. */
+    /**
+     * How many allocation ids are left. They continue from the last id of this term, and end before the first id that a
+     * later plan may use.
+     */
     private int idCount() {
         AllocationId last = state.lastAllocationId();
         return last == null ? 0 : last.laterCountIn(entry.term());
@@ -179,7 +186,7 @@ final class HandOver {
         }
     }
 
-    /** No planner has compared nodes, so the score is 0. */
+    /** Writes {@code count} allocations on the node. No planner has compared nodes, so their score is 0. */
     private void place(JobVersion job, int firstOrdinal, int count, Room room, boolean isClaimable) {
         NodeRow node = room.node();
         String group = job.spec().groups().get(0).name();
@@ -200,7 +207,10 @@ final class HandOver {
         state.placeAllocations(draft, places.build(), 0, count, node);
     }
 
-    /** Beside an allocation that is shutting down, the start order decides, and the next call claims. */
+    /**
+     * Claims the new allocations for the session. If an allocation is shutting down on the node, the start order
+     * decides instead, and the session's next call claims them.
+     */
     private void claim(String nodeId) {
         NodeRow node = state.node(nodeId);
         if (claimable.isEmpty()

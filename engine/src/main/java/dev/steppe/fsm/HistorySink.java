@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * the state does not depend on it.
  */
 public interface HistorySink {
-    /** Discards them. */
+    /** A sink that discards the allocations. */
     HistorySink NONE = new HistorySink() {
         @Override
         public void collected(List<CollectedAllocation> rows, long logTimeMs, int level) {
@@ -30,11 +30,11 @@ public interface HistorySink {
     };
 
     /**
-     * Collected allocations {@code rows}, possibly none, at {@code logTimeMs}. Every server gets the same calls in the
-     * same order; calls after the last snapshot are repeated after a restart. The view without the rows is published
-     * afterwards. May block until there is space.
+     * Receives the allocations {@code rows}, possibly none, that were collected at {@code logTimeMs}. Every server gets
+     * the same calls in the same order; calls after the last snapshot are repeated after a restart. The view without
+     * the rows is published afterwards. May block until there is space.
      *
-     * @param level of the state; builds of that level must be able to read the archive
+     * @param level the level of the state; builds of that level must be able to read the archive
      */
     void collected(List<CollectedAllocation> rows, long logTimeMs, int level);
 

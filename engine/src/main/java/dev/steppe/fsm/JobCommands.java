@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands that submit, stop and purge jobs of one region. */
 final class JobCommands {
-    /** What a region below level 4 cannot do. */
+    /** Completes "this region cannot … yet" in a region below level 4. */
     static final String STOPS_ACTION = "stop several jobs at once";
 
     private static final Transition NO_SHUTDOWN_DELAY = new Transition(false, false, false, false, true);
@@ -70,8 +70,8 @@ final class JobCommands {
     }
 
     /**
-     * The source then belongs to the current version, also if that is unchanged. The evaluation gets its priority
-     * before any view shows it.
+     * Registers one job. Its source then belongs to the current version, even if that version is unchanged. The
+     * evaluation gets its priority before any view shows it.
      */
     @SuppressWarnings("ReferenceEquality") // A job that gets no default is the same object.
     private CommandOutcome submit(EntryTx entry, Submission given) {
@@ -102,7 +102,9 @@ final class JobCommands {
         return outcome;
     }
 
-    /** {@code job} is that of {@code command}, with what it preserves. */
+    /**
+     * Registers {@code job}, which is the job of {@code command} plus the values that it preserves from the stored job.
+     */
     private CommandOutcome submit(EntryTx entry, Submission command, Job job) {
         List<String> togetherIds = command.togetherIds();
         Refusal refusal = kindChange(entry.state().job(job.key()), job);
@@ -127,7 +129,9 @@ final class JobCommands {
         return register(entry, job, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
     }
 
-    /** A task that must be new is refused for as long as an outcome has its name, so that it does not run twice. */
+    /**
+     * Refuses a task that would run twice: it waits in a backlog, or it must be new and a stored outcome has its name.
+     */
     private static @Nullable Refusal repetition(StateReads state, Job job, long checkIndex) {
         if (Backlog.hasTask(state, job.key())) {
             return Refusal.of(RefusalCode.TASK_WAITS, job.key());
@@ -136,7 +140,9 @@ final class JobCommands {
         return end == null ? null : Refusal.of(RefusalCode.JOB_INDEX_CONFLICT, job.key(), 0, end.modifyIndex());
     }
 
-    /** Begins a run of all groups. Stops what still runs, which a planner would update in place if it is unchanged. */
+    /**
+     * Begins a run of all groups. Stops the live allocations, because a planner would update unchanged ones in place.
+     */
     private CommandOutcome repeat(EntryTx entry, Job job, long submitTimeMs) {
         for (Allocation live : entry.state().cursorOfJob(job.key()).liveRecords()) {
             Plan.Stop stop = new Plan.Stop(live.id(), false, Plan.StopReason.UPDATED);
@@ -195,7 +201,10 @@ final class JobCommands {
         return registered(entry, row, evalId);
     }
 
-    /** Scaling leaves such a job stopped, and must not discard the finished work that a resumption keeps. */
+    /**
+     * Whether the job is stopped and can be resumed. Scaling leaves such a job stopped, and must not discard the
+     * finished work that a resumption keeps.
+     */
     private static boolean isResumable(EntryTx entry, JobVersion job) {
         return job.stopped() && RunOutcomes.isFor(job) && entry.state().follows(ApplyRule.RUNS_HAVE_OUTCOMES);
     }
@@ -210,7 +219,7 @@ final class JobCommands {
                 submitTimeMs);
     }
 
-    /** Registers {@code job}, which is made of the version {@code origin} and keeps its source. */
+    /** Registers {@code job}, which is derived from the version {@code origin} and keeps its source. */
     CommandOutcome derive(EntryTx entry, Job job, JobVersion origin, long submitTimeMs, Trigger trigger) {
         Opaque source = JobRecords.sourceOf(entry, job.key(), origin.version());
         long specVersion = trigger == Trigger.JOB_SCALING ? -1 : origin.specVersion();

@@ -35,17 +35,17 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a region admits a job, however it arrives ({@code engine/docs/jobs/jobs.md#admission}). Owned by one
  * thread.
  *
- * <p>From {@link ApplyRule#LEADERS_DECIDE} on only the leader asks, before it proposes a command, so a check may change
- * without a new level. Below that level apply asks through {@link LegacyAdmission}, also when it replays old entries:
- * <b>a change must leave the answers for those states as they are</b>, by testing
+ * <p>From {@link ApplyRule#LEADERS_DECIDE} on only the leader calls the policy, before it proposes a command, so a
+ * check may change without a new level. Below that level apply calls it through {@link LegacyAdmission}, also when it
+ * replays old entries: <b>a change must leave the results for those states as they are</b>, by testing
  * {@code state.follows(LEADERS_DECIDE)}.
  *
- * <p>A check returns null if apply may try the command. It leaves to apply what an entry in flight can change, such as
- * the check index. If a command has two faults, though, the refusal names the same one at every level. So a check that
- * refuses first runs those checks of apply that rank before it.
+ * <p>A check returns null if apply may try the command. It leaves to apply the conditions that an entry in flight can
+ * change, such as the check index. If a command has two faults, though, the refusal names the same one at every level.
+ * So a check that refuses first runs those checks of apply that rank before it.
  */
 public final class JobPolicy {
-    /** Largest payload: 16 KiB, the limit that operators know. */
+    /** Largest payload: 16 KiB, the limit that operators are used to. */
     private static final int PAYLOAD_MAX_BYTES = 16 * 1024;
 
     private static final String HOST_MODE = "host";
@@ -95,7 +95,10 @@ public final class JobPolicy {
         return check(item, state, false);
     }
 
-    /** The same for a job that has passed the {@link SubmissionRules}, which include the {@link JobRules}. */
+    /**
+     * Why the region does not admit a job that has passed the {@link SubmissionRules}, which include the
+     * {@link JobRules}; null if it does.
+     */
     public @Nullable Refusal checkValidated(Submission item, StateReads state) {
         return check(item, state, item.preservation().isEmpty());
     }
@@ -116,8 +119,9 @@ public final class JobPolicy {
     }
 
     /**
-     * Which jobs run again depends on the reports in flight. So apply may try only if the region admits every job of
-     * the pipeline. Below the level, apply checks the jobs that run again, between its other checks.
+     * Checks a resumption. Which jobs run again depends on the reports in flight, so apply may try it only if the
+     * region admits every job of the pipeline. Below level 5, apply itself checks the jobs that run again, between its
+     * other checks.
      */
     private static @Nullable Refusal checkResumption(Command.ResumePipeline command, StateReads state) {
         if (!state.follows(ApplyRule.LEADERS_DECIDE)) {
@@ -143,12 +147,12 @@ public final class JobPolicy {
         return check(item, 0, state);
     }
 
-    /** Whether the region admits the child whether or not it exists, which spares most requests its look-up. */
+    /** Whether the region admits the child even if it is new. This saves the look-up of the child for most requests. */
     public boolean admitsAsNew(ChildRequest item, StateReads state) {
         return checkRequest(item) == null && checkNewChild(item, 0, state) == null;
     }
 
-    /** {@code index} is that of the entry, after which a child without a name is called; 0 = not known yet. */
+    /** Checks a dispatch in the entry {@code index}, from which an unnamed child gets its id; 0 = not known yet. */
     @Nullable
     Refusal check(ChildRequest item, long index, StateReads state) {
         Refusal refusal = checkRequest(item);
@@ -285,7 +289,7 @@ public final class JobPolicy {
         return ofApply != null ? ofApply : ofPolicy;
     }
 
-    /** Why a request may not have this priority; 0 stands for none. */
+    /** Why a request may not have this priority; null if it may. Priority 0 means that none is given. */
     static @Nullable Refusal checkOptionalPriority(int priority) {
         return priority == 0 || (priority >= JobRules.PRIORITY_MIN && priority <= JobRules.PRIORITY_MAX)
                 ? null

@@ -95,8 +95,8 @@ final class JobRecords {
     }
 
     /**
-     * The source that a version made of {@code version} inherits; empty if there is none. Read it before the new
-     * version is stored, which may displace the old one.
+     * The source that a version derived from {@code version} inherits; empty if there is none. Read it before the new
+     * version is stored, which may displace the old version.
      */
     static Opaque sourceOf(EntryTx entry, JobKey job, long version) {
         KeyValue row = commitsTogether(entry) ? JobSource.storedFor(entry.state(), job, version) : null;
@@ -116,7 +116,7 @@ final class JobRecords {
         putCurrent(entry, row, BatchRun.with(entry.state(), row), Set.of());
     }
 
-    /** The same in a given run; {@code resumed} are the jobs that the entry runs again. */
+    /** Stores the current version as part of {@code run}; {@code resumed} are the jobs that the entry runs again. */
     static void putCurrent(EntryTx entry, JobVersion row, BatchRun run, Set<JobKey> resumed) {
         StateTx state = entry.state();
         JobVersion before = state.follows(ApplyRule.KEEPS_SCALING_INDEXES) ? state.job(row.key()) : null;
@@ -176,7 +176,10 @@ final class JobRecords {
         }
     }
 
-    /** The id of a child may be so long that its escaped form is no key; such a job has no records. */
+    /**
+     * Stores a row, unless the key is invalid. The id of a child may be so long that its escaped form is not a valid
+     * key; such a job has no records.
+     */
     private static void put(EntryTx entry, String key, Opaque value) {
         if (KeyValue.refusal(key).isEmpty()) {
             entry.state().putKeyValue(key, value, entry.index());

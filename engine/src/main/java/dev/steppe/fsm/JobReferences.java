@@ -39,7 +39,10 @@ public final class JobReferences {
         return check(state, job, Set.of());
     }
 
-    /** The same if the entry first stores the jobs {@code earlier}, which run to an end. */
+    /**
+     * Why the region does not accept {@code job} if the entry first stores the jobs {@code earlier}, which run to
+     * completion; null if it does.
+     */
     static @Nullable Refusal check(StateReads state, Job job, Set<JobKey> earlier) {
         if (!SettingRules.hasReferences(job) || !state.follows(ApplyRule.AMOUNTS_HAVE_NAMES)) {
             return null;
@@ -60,8 +63,9 @@ public final class JobReferences {
     }
 
     /**
-     * A job keeps the amounts that it has. As with pools, a region without nodes may still get any amount, until it
-     * knows some. The nodes are read only below the level that records their amounts, and before a refusal.
+     * Whether the job may request the named amount. A job may keep the amounts that its current version requests. As
+     * with pools, a region without nodes accepts any amount, until it knows at least one. The nodes are read only below
+     * the level that records their amounts, and before a refusal.
      */
     private static boolean isKnownAmount(StateReads state, Job job, String name) {
         if (KnownAmounts.has(state, name)) {
@@ -95,8 +99,8 @@ public final class JobReferences {
     }
 
     /**
-     * The check reads all jobs before this one. It is spared unless the job is named and names another one; apply also
-     * spares it if its order of the jobs rules out a cycle.
+     * Whether the cycle check is needed, which reads all jobs upstream of this job. It is skipped unless the job has
+     * dependents and its dependencies change. Apply also skips it if its order of the jobs rules out a cycle.
      */
     private static boolean mayCloseCycle(StateReads state, Job job) {
         JobVersion current = state.job(job.key());
@@ -126,7 +130,7 @@ public final class JobReferences {
         return cycle.isEmpty() ? null : cycleOf(List.copyOf(cycle));
     }
 
-    /** The refusal of jobs of which each awaits the next, and the last the first. */
+    /** The refusal for a cycle, in which each job awaits the next and the last awaits the first. */
     public static Refusal cycleOf(List<String> ids) {
         String path = ids.stream().limit(NAMED_MAX).collect(Collectors.joining(" -> "))
                 + (ids.size() > NAMED_MAX ? " -> ... -> " : " -> ")

@@ -30,12 +30,12 @@ final class JobRows {
                 new JobVersion.Indexes(createIndex, index, index, placementIndex));
     }
 
-    /** The same row with the wall clock time of its submission. */
+    /** A copy of the row with the wall clock time of its submission. */
     static JobVersion submittedAt(JobVersion row, long submitTimeMs) {
         return row.toBuilder().submitTimeMs(submitTimeMs).build();
     }
 
-    /** The same row, stopped by entry {@code index}. */
+    /** A copy of the row, stopped by entry {@code index}. */
     static JobVersion stopped(JobVersion row, long index) {
         return row.toBuilder()
                 .stopped(true)
@@ -43,7 +43,7 @@ final class JobRows {
                 .build();
     }
 
-    /** The same row with {@code tag}, written by entry {@code index}; empty = untagged. */
+    /** A copy of the row with {@code tag}, written by entry {@code index}; empty = untagged. */
     static JobVersion tagged(JobVersion row, String tag, long index) {
         return row.toBuilder().indexes(row.indexes().modifiedBy(index)).tag(tag).build();
     }

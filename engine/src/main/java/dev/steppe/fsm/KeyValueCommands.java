@@ -39,7 +39,10 @@ final class KeyValueCommands {
         return entry.done();
     }
 
-    /** A transaction cannot roll back, so all that can refuse the rows is checked before the command is applied. */
+    /**
+     * Applies a command together with key-value rows. A transaction cannot roll back, so every check of the rows runs
+     * before the command is applied.
+     */
     static CommandOutcome writeWith(CommandHandlers handlers, EntryTx entry, Command.WithKeyValues command) {
         if (!entry.state().follows(ApplyRule.COMMANDS_COMMIT_TOGETHER)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
@@ -116,7 +119,7 @@ final class KeyValueCommands {
         return refusal == null ? null : entry.refused(refusal);
     }
 
-    /** An amount stays known while a node has it. */
+    /** Refuses the deletion of an amount that a node still has. */
     private static @Nullable Refusal checkAmount(StateReads state, Write write) {
         String name = write.kind() == Kind.DELETE ? KnownAmounts.TABLE.keyOf(write.key()) : null;
         if (name == null || !KnownAmounts.has(state, name)) {
@@ -142,12 +145,15 @@ final class KeyValueCommands {
         }
     }
 
-    /** The allocation whose column the key stands for; null if it stands for none. */
+    /** The allocation whose task-state column the key addresses; null if it is another key. */
     private static @Nullable AllocationId columnOwner(StateReads state, Write write) {
         return state.follows(ApplyRule.TASK_STATES_ARE_A_COLUMN) ? TaskStateKeys.allocationOf(write.key()) : null;
     }
 
-    /** For the writes that the leader does not translate: with a condition, or queued before the level was raised. */
+    /**
+     * Stores task states in their column, and returns whether it did. This serves the writes that the leader does not
+     * translate: conditional writes, and writes that were queued before the level was raised.
+     */
     private static boolean storesInColumn(EntryTx entry, Write write) {
         AllocationId owner = columnOwner(entry.state(), write);
         if (owner == null) {

@@ -26,7 +26,7 @@ final class LegacyAdmission {
         return state.follows(ApplyRule.LEADERS_DECIDE) ? null : policy.check(item, index, state);
     }
 
-    /** For a command without items. */
+    /** Checks a command that has no items. */
     @Nullable
     Refusal check(Command command, StateReads state) {
         return state.follows(ApplyRule.LEADERS_DECIDE) ? null : policy.check(command, state);

@@ -20,18 +20,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which namespaces exist, and what keeps one from being deleted ({@code engine/docs/jobs/jobs.md#namespaces}).
- * Stateless, any thread.
+ * Which namespaces exist, and what prevents their deletion ({@code engine/docs/jobs/jobs.md#namespaces}). Stateless,
+ * any thread.
  */
 public final class Namespaces {
-    /** Built once, as every submission reads them. */
+    /** This key and the next are built once, as every submission reads them. */
     private static final String DECLARED_KEY = Tables.NAMESPACES_DECLARED.storedKey("");
 
     private static final String DEFAULT_KEY = Namespace.TABLE.storedKey(Namespace.DEFAULT);
 
     private Namespaces() {}
 
-    /** Whether apply enforces namespaces: one exists only with a row, and its rules hold for every job. */
+    /** Whether apply enforces namespaces: a namespace exists only with a row, and its rules hold for every job. */
     public static boolean areDeclared(StateReads state) {
         return state.follows(ApplyRule.JOBS_PASS_ADMISSION) && state.keyValue(DECLARED_KEY) != null;
     }
@@ -120,7 +120,7 @@ public final class Namespaces {
 
     /**
      * The namespaces in which something runs, or will run without another submission. Visits every job and every live
-     * allocation, as those of a purged job have no job.
+     * allocation, as the allocations of a purged job have no job row.
      */
     private static SortedSet<String> ofLiveJobs(StateReads state) {
         SortedSet<String> names = new TreeSet<>();

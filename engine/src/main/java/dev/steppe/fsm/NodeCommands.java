@@ -49,7 +49,10 @@ import java.util.TreeSet;
 final class NodeCommands {
     private NodeCommands() {}
 
-    /** Skips ready nodes whose registration is unchanged. One invalid node rejects the whole command. */
+    /**
+     * Registers nodes, and skips ready nodes whose registration is unchanged. One invalid node rejects the whole
+     * command.
+     */
     static CommandOutcome register(EntryTx entry, Command.RegisterNodes command) {
         String refusal = NodeRules.refusal(command.nodes());
         if (!refusal.isEmpty()) {
@@ -95,7 +98,10 @@ final class NodeCommands {
         return entry.done();
     }
 
-    /** A program that registers a node serves it from now on. A worker does so only once it has opened a session. */
+    /**
+     * The node's status after the registration. A program that registers a node serves it from now on, but a worker
+     * does so only once it has opened a session.
+     */
     private static NodeStatus statusAfter(EntryTx entry, Command.RegisterNodes command, Node node) {
         NodeRow closed =
                 command.options().get(DecisionFields.OF_WORKER) && WorkerSessions.isClosed(entry.state(), node.id())
@@ -104,7 +110,9 @@ final class NodeCommands {
         return closed == null ? NodeStatus.READY : closed.status();
     }
 
-    /** A node whose session was closed while the command was under way does not become ready. */
+    /**
+     * Sets the status of nodes. A node whose session was closed while the command was in flight does not become ready.
+     */
     static CommandOutcome setStatus(EntryTx entry, Command.SetNodeStatus command) {
         List<NodeRow> changed = new ArrayList<>();
         for (NodeRow node : named(entry, command.nodeIds())) {
@@ -132,8 +140,8 @@ final class NodeCommands {
     }
 
     /**
-     * Affects the jobs that run on every node if the nodes become eligible, those with allocations on the nodes if they
-     * are drained, and none if they become ineligible.
+     * Sets the eligibility of nodes. If they become eligible, the jobs that run on every node are evaluated. If they
+     * are drained, the jobs with allocations on them are evaluated. If they become ineligible, no job is.
      */
     static CommandOutcome setEligibility(EntryTx entry, Command.SetEligibility command) {
         List<NodeRow> changed = new ArrayList<>();
@@ -158,7 +166,9 @@ final class NodeCommands {
         return entry.done();
     }
 
-    /** Affects no job: live allocations refer to their node's row, so they must have left before. */
+    /**
+     * Removes a node. No job is evaluated: live allocations refer to their node's row, so they must have left before.
+     */
     static CommandOutcome purge(EntryTx entry, Command.PurgeNode command) {
         NodeRow node = entry.state().node(command.nodeId());
         if (node == null) {
@@ -183,7 +193,10 @@ final class NodeCommands {
                 && volume.where().equals(node.node().id());
     }
 
-    /** The node's session goes with it, and then no longer keeps out the late calls of earlier workers. */
+    /**
+     * Removes the node and its session. The session then no longer fences off late calls of earlier workers, so the
+     * index of the removal is recorded.
+     */
     static void remove(EntryTx entry, NodeRow node) {
         if (WorkerSessions.openIndex(entry.state(), node.node().id()) > 0) {
             entry.state().putKeyValue(WorkerSessions.REMOVED.storedKey(""), Opaque.NONE, entry.index());
@@ -191,7 +204,7 @@ final class NodeCommands {
         entry.state().removeNode(node);
     }
 
-    /** Affects the jobs with allocations on the nodes. */
+    /** Begins to drain the nodes, and evaluates the jobs with allocations on them. */
     static CommandOutcome drain(EntryTx entry, List<String> nodeIds, DrainSpec spec) {
         List<NodeRow> nodes = List.copyOf(named(entry, nodeIds));
         Set<JobKey> affected = jobsOn(entry, nodes);
@@ -207,8 +220,9 @@ final class NodeCommands {
     }
 
     /**
-     * Allocations that are shutting down on a node that goes down are lost: nobody will report their end. So are those
-     * on a node that was down and returns. But one that its client ends by itself is awaited: a plan loses it later.
+     * Marks as lost the allocations that are shutting down on a node that goes down, since nobody will report their
+     * end, or on a node that was down and returns. An allocation that its client ends by itself is awaited instead: a
+     * later plan marks it as lost.
      */
     private static void endShutdowns(EntryTx entry, List<NodeRow> nodes, NodeStatus next) {
         for (NodeRow node : nodes) {
@@ -230,8 +244,8 @@ final class NodeCommands {
     }
 
     /**
-     * Loses all allocations that are shutting down on a node that is being removed. The wait for a silent shutdown goes
-     * on as the wait for a lost allocation, and ends at the same time.
+     * Marks as lost all allocations that are shutting down on a node that is being removed. The wait for a silent
+     * shutdown goes on as the wait for a lost allocation, and ends at the same time.
      */
     static void loseShutdowns(EntryTx entry, NodeRow node) {
         for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** What a node has certainly lost between two registrations. Used for one pass over its allocations. */
 interface NodeLoss {
-    /** Whether the allocation fits beside those that were kept so far; then it is kept too. */
+    /** Whether the allocation fits beside the allocations kept so far; if so, it is kept too. */
     boolean keeps(Allocation allocation);
 
     /**
-     * Null if nothing is lost: an earlier release may have left the node overcommitted, which alone evicts nothing.
+     * The node's loss; null if nothing is lost. An earlier release may have left the node overcommitted, which alone
+     * evicts nothing.
      *
      * @param decided what the leader has found lost, from level 5 on
      */
@@ -65,7 +66,10 @@ interface NodeLoss {
         };
     }
 
-    /** Named amounts and the number of allocations are never detected. */
+    /**
+     * Whether the node keeps its named amounts and its limit on allocations. These are always configured, never
+     * detected.
+     */
     static boolean keepsAmounts(Node before, Node now) {
         return now.amounts().covers(before.amounts())
                 && now.equipment().allocationsMax() == before.equipment().allocationsMax();

@@ -12,11 +12,11 @@ import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateReads;
 import org.jspecify.annotations.Nullable;
 
-/** Writes node pools, and states what keeps one from being deleted. Stateless, any thread. */
+/** Writes node pools, and states what prevents their deletion. Stateless, any thread. */
 public final class NodePools {
     private NodePools() {}
 
-    /** The built-in pools {@code default} and {@code all} cannot be changed. */
+    /** Stores a pool. The built-in pools {@code default} and {@code all} cannot be changed. */
     static CommandOutcome put(EntryTx entry, Command.PutNodePool command) {
         String name = command.pool().name();
         if (name.isEmpty() || name.equals(Job.ALL_POOL) || name.equals(Job.DEFAULT_POOL)) {
@@ -26,7 +26,10 @@ public final class NodePools {
         return entry.done();
     }
 
-    /** From level 5 on, the leader has searched the jobs. A node may have joined since, so apply checks the nodes. */
+    /**
+     * Deletes a pool. From level 5 on, the leader has already searched for jobs that use it. A node may have joined
+     * since, so apply checks the nodes.
+     */
     static CommandOutcome drop(EntryTx entry, Command.DropNodePool command) {
         StateReads state = entry.state();
         String name = command.name();
@@ -75,7 +78,10 @@ public final class NodePools {
         return null;
     }
 
-    /** Below level 5: the first job that names the pool and is under way, staged, or a running parent; else null. */
+    /**
+     * The first job that names the pool and is under way, staged, or a running parent; null if there is none. Used
+     * below level 5.
+     */
     private static @Nullable JobKey userOf(EntryTx entry, String pool) {
         JobKey[] first = new JobKey[1];
         entry.state().forEachJob(spec -> spec.nodePool().equals(pool), job -> {

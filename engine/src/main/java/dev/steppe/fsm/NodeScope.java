@@ -6,7 +6,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.state.StateView;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes for which the sender of a request may speak. Each check returns null if it may. */
+/** The nodes on whose behalf the sender of a request may act. Each check returns null if the sender may. */
 public interface NodeScope {
     /** The state against which the request is checked. */
     StateView view();

@@ -48,7 +48,7 @@ final class OldCollectionPolicy implements CollectionChecks {
     private final Map<JobKey, BatchRun> runs = new HashMap<>(); // look-up only, never iterated
     private @Nullable Set<AllocationId> claiming;
 
-    private @Nullable Set<JobKey> awaited; // the same
+    private @Nullable Set<JobKey> awaited; // look-up only, never iterated
 
     OldCollectionPolicy(StateReads state, Cutoffs cutoffs, long nowMs) {
         this.state = state;
@@ -196,7 +196,7 @@ final class OldCollectionPolicy implements CollectionChecks {
     public boolean isCollectable(Evaluation row) {
         if (!row.status().isTerminal()
                 || row.modifyIndex() > Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex())) {
-            return false; // Most rows of a pass, whose jobs are not read.
+            return false; // Most rows of a pass end here, without a read of their job.
         }
         JobVersion job = state.job(row.job());
         boolean runsToCompletion = job != null && job.spec().type().runsToCompletion();
@@ -254,7 +254,7 @@ final class OldCollectionPolicy implements CollectionChecks {
         boolean endsByItself = current.spec().type().runsToCompletion() && !isParent;
         return current.indexes().jobModifyIndex() <= cutoffs.jobIndex()
                 && (current.stopped() || endsByItself)
-                && !state.isUnderWay(key) // Spares most passes the summary.
+                && !state.isUnderWay(key) // Saves most passes from building the summary.
                 && state.staged(key) == null
                 && !isAwaited(current)
                 && state.jobVersions(key).stream().allMatch(row -> row.tag().isEmpty())

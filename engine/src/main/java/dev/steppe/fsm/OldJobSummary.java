@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Facts about all rows of one job, read once for the {@link OldCollectionPolicy}. Like that, it never changes. */
+/**
+ * Facts about all rows of one job, read once for the {@link OldCollectionPolicy}. Like that policy, this logic never
+ * changes.
+ */
 final class OldJobSummary {
     private final StateReads state;
     private final JobKey key;
@@ -25,7 +28,7 @@ final class OldJobSummary {
     private boolean isOver = true;
     private long lastIndex;
 
-    /** Null until needed: most jobs are collected before their allocations. */
+    /** The youngest allocations, or null until needed: most jobs are collected before their allocations. */
     private @Nullable Youngest youngest;
 
     /** The youngest allocation of each name, and of the current version in each group. Look-up only. */
@@ -78,7 +81,7 @@ final class OldJobSummary {
     }
 
     /**
-     * Whether it is the youngest allocation of its group that shows that the current version was placed; stopped
+     * Whether the row is the youngest allocation of its group that shows that the current version was placed; stopped
      * allocations do not show it.
      */
     boolean isLastOfVersion(Allocation row) {

@@ -53,7 +53,10 @@ final class OldReportPolicy implements ReportTriggers {
                         : followsSystemStop(row));
     }
 
-    /** An update takes a successor first only while the successor is not healthy. */
+    /**
+     * Whether a successor of an older version has just become healthy. An update replaces a successor first only while
+     * the successor is not healthy.
+     */
     private boolean settlesOldSuccessor(AllocationCursor row, Allocation.Status before) {
         boolean hasSettled = before.health() != Health.HEALTHY
                 && row.status().health() == Health.HEALTHY
@@ -63,7 +66,7 @@ final class OldReportPolicy implements ReportTriggers {
         return job != null && !row.origin().isOf(job);
     }
 
-    /** The deployment of a system job awaits no allocation on a closed node. */
+    /** Whether the report lowers the goal of a system job's deployment, which awaits no allocation on a closed node. */
     private boolean lowersSystemGoal(AllocationCursor row, Allocation.Status before) {
         boolean hasEndedOnClosedNode = !before.client().isTerminal()
                 && row.isTerminal()
@@ -73,7 +76,10 @@ final class OldReportPolicy implements ReportTriggers {
         return job != null && state.activeDeployment(job) != null;
     }
 
-    /** A system job replaces what an operator has stopped only after an event that is newer than the row. */
+    /**
+     * Whether the report concerns a system job's allocation that an operator has stopped. The job replaces it only
+     * after an event that is newer than the row.
+     */
     private boolean followsSystemStop(AllocationCursor row) {
         return row.transition().migrate() && isOnOpenNode(row) && systemJobOf(row) != null;
     }
@@ -83,7 +89,10 @@ final class OldReportPolicy implements ReportTriggers {
         return job != null && job.spec().type() == JobType.SYSTEM ? job : null;
     }
 
-    /** False during a drain, which marks allocations as an operator does. */
+    /**
+     * Whether the allocation's node is ready for placements. This is false during a drain, which marks allocations as
+     * an operator does.
+     */
     private boolean isOnOpenNode(AllocationCursor row) {
         NodeRow node = state.node(row.nodeId());
         return node != null && node.isReady();
@@ -96,8 +105,9 @@ final class OldReportPolicy implements ReportTriggers {
     }
 
     /**
-     * Whether a planner has to learn of the first report: of a stopped allocation on a node that is down, of a live one
-     * on a disconnected node, or of one whose start ends its turn in a system job's update without a deployment.
+     * Whether a planner has to learn of the allocation's first report. It must for a stopped allocation on a node that
+     * is down, for a live allocation on a disconnected node, and for an allocation whose start ends its turn in a
+     * system job's update without a deployment.
      */
     private boolean isStartAwaited(AllocationCursor row, NodeStatus nodeStatus) {
         if (!state.follows(ApplyRule.LEADERS_SWEEP_JOBS)) {
@@ -129,7 +139,7 @@ final class OldReportPolicy implements ReportTriggers {
                         || (row.hasSucceeded() && job.spec().type().runsToCompletion()));
     }
 
-    /** Whether its end changes an update that is held up, or lets a system job run where it could not. */
+    /** Whether the allocation's end changes an update that is held up, or lets a system job run where it could not. */
     private static boolean affectsOthers(AllocationCursor row, JobVersion job) {
         return !row.origin().isOf(job)
                 || (job.spec().type() == JobType.SYSTEM && PlacementConstraints.linksNodes(job.spec()));

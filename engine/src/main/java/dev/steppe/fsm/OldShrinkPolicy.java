@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class OldShrinkPolicy {
     private OldShrinkPolicy() {}
 
-    /** A part is lost once the client neither offers nor misses it, which takes a setting or a confirmation. */
+    /**
+     * The parts that the node has lost; null if none. A part is lost once the client neither offers it nor reports it
+     * as missing, which requires a setting or a confirmation.
+     */
     static @Nullable LostParts lostParts(Node before, Node now) {
         if (MissingParts.hasLostRecord(now, before)) {
             return null;
@@ -35,7 +38,10 @@ final class OldShrinkPolicy {
         return isWhole ? null : new LostParts(now.id(), limits, List.copyOf(lostCores), List.copyOf(lostDevices));
     }
 
-    /** What is offered or missing now in each dimension that has fallen; the others are unlimited. */
+    /**
+     * The sum of offered and missing capacity in each dimension in which that sum has fallen. The other dimensions are
+     * unlimited.
+     */
     private static Resources limits(Node before, Node now) {
         Resources missed = MissingParts.of(before).resources();
         Resources misses = MissingParts.of(now).resources();

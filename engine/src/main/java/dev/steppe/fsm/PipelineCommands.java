@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Resumes pipelines, and goes on with what earlier entries have left of a release or a resumption. */
+/** Resumes pipelines, and continues the releases and resumptions that earlier entries have left unfinished. */
 public final class PipelineCommands {
     private PipelineCommands() {}
 
@@ -51,8 +51,8 @@ public final class PipelineCommands {
     }
 
     /**
-     * Resumes all jobs with undone work, or none. From level 5 on it refuses with {@code ENTRY_TOO_LARGE} what the
-     * leader must then resume in parts: a large pipeline, or one that unfinished work may still change.
+     * Resumes all jobs with undone work, or none. From level 5 on it refuses a large pipeline, or a pipeline that
+     * unfinished work may still change, with {@code ENTRY_TOO_LARGE}; the leader must then resume it in parts.
      */
     static CommandOutcome resume(EntryTx entry, Command.ResumePipeline command) {
         StateReads state = entry.state();
@@ -83,7 +83,10 @@ public final class PipelineCommands {
         entry.createEvaluation(next, Trigger.JOB_REGISTER, 0, 0);
     }
 
-    /** From level 5 on, a command without jobs is the next part of what is unfinished. */
+    /**
+     * Settles the gates of the command's jobs. From level 5 on, a command without jobs continues the unfinished
+     * releases and resumption.
+     */
     static CommandOutcome settle(EntryTx entry, Command.SettleDependencies command) {
         if (!command.jobs().isEmpty() || !entry.state().follows(ApplyRule.ENTRIES_ARE_BOUNDED)) {
             TaskCommands.admitDue(entry, command);
@@ -126,7 +129,10 @@ public final class PipelineCommands {
         return open.part() + 1 < open.partCount() ? open.at(open.part() + 1, 0) : null;
     }
 
-    /** A submission or a stop that came during the resumption counts as the later action. */
+    /**
+     * Whether the job has changed since {@code seenIndex}. A submission or a stop that came during the resumption
+     * counts as the later action.
+     */
     private static boolean hasChanged(StateReads state, JobVersion job, long seenIndex) {
         return !RunOutcomes.isFor(job)
                 || job.indexes().jobModifyIndex() > seenIndex
@@ -135,7 +141,10 @@ public final class PipelineCommands {
                         && isStoppedAfter(state, job.key(), seenIndex));
     }
 
-    /** A tag also writes the row of a stopped job, but only a stop evaluates it. */
+    /**
+     * Whether the job was stopped after {@code seenIndex}. A tag also writes the row of a stopped job, but only a stop
+     * evaluates it.
+     */
     private static boolean isStoppedAfter(StateReads state, JobKey job, long seenIndex) {
         return JobGate.of(state, job).isDue()
                 || state.evaluationsOfJob(job).stream()

@@ -12,10 +12,10 @@ import java.util.List;
  * after the other, so it follows from the order of log entries. Immutable.
  */
 public final class PlacingEvaluations {
-    /** Those that may have placed something, in the order in which they ended. */
+    /** The evaluations that may have placed something, in the order in which they ended. */
     private final List<Evaluation> byEnd;
 
-    /** For the allocations of the job that has these evaluations. */
+    /** Creates a finder for the job that has these evaluations. */
     public PlacingEvaluations(List<Evaluation> evaluations) {
         byEnd = new ArrayList<>(evaluations);
         byEnd.removeIf(other -> other.status() == Status.CANCELED);
@@ -27,7 +27,7 @@ public final class PlacingEvaluations {
         return at(allocation.createIndex());
     }
 
-    /** The same for the allocations that entry {@code placedIndex} has placed. */
+    /** The evaluation of the allocations that entry {@code placedIndex} has placed; 0 if it was collected. */
     public long at(long placedIndex) {
         int low = 0;
         for (int high = byEnd.size(); low < high; ) {

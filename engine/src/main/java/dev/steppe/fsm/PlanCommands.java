@@ -78,7 +78,7 @@ final class PlanCommands {
         return outcome;
     }
 
-    /** The highest name that the plan has placed, plus 1. */
+    /** The highest ordinal that the plan has placed, plus 1. */
     private static int endOfNames(Plan plan, PlanVerdict verdict) {
         PlaceColumns places = PlaceColumns.of(plan.places());
         int end = 0;
@@ -92,12 +92,15 @@ final class PlanCommands {
         return shortcut == null ? 0 : shortcut.committedCount();
     }
 
-    /** The view on which a plan that concludes its evaluation was made: none is newer than the log. */
+    /** The index of the view on which a concluding plan was made, capped at the index before this entry. */
     static long snapshotIndexOf(long concludesAt, EntryTx entry) {
         return Math.min(concludesAt, entry.index() - 1);
     }
 
-    /** Verification writes nothing, so a row that it cannot handle need not stop every server. */
+    /**
+     * Verifies the plan. Verification writes nothing, so a row that makes it throw refuses the plan and need not stop
+     * every server.
+     */
     private PlanVerdict verify(EntryTx entry, Plan plan) {
         try {
             return verifier.verify(plan, entry.state(), entry.nowMs());

@@ -57,12 +57,14 @@ final class PlanEffect {
     private long deploymentId;
     private boolean hasChangedAllocations;
 
-    /** The place with which the draft began its group, and that group; null before the first. */
     private @Nullable VolumeClaims volumeClaims; // null until a placement has volumes
 
+    /** The place with which the draft began its group. */
     private int begunRow;
 
+    /** The group of {@link #begunRow}; null before the first placement. */
     private @Nullable TaskGroup begunGroup;
+
     private long begunDeploymentId;
 
     PlanEffect(EntryTx entry, Plan plan, PlanVerdict verdict) {
@@ -222,7 +224,10 @@ final class PlanEffect {
         hasChangedAllocations = true;
     }
 
-    /** See {@code engine/docs/jobs/deployments.md}, Health. A client judges anew only for a deployment. */
+    /**
+     * Whether an allocation that is updated in place keeps its health ({@code engine/docs/jobs/deployments.md},
+     * Health). A client judges health anew only for a deployment.
+     */
     private boolean keepsHealth(AllocationEdit row, boolean inDeployment) {
         if (!inDeployment || !entry.state().follows(ApplyRule.HEALTH_IS_EARNED_ANEW)) {
             return entry.state().follows(ApplyRule.HEALTH_STAYS_IN_PLACE);
@@ -235,7 +240,10 @@ final class PlanEffect {
                 && judgesAlike(before, current().spec().group(row.group()).orElseThrow());
     }
 
-    /** Services are among the loose fields. Under a version without deployments, nobody may have judged by them. */
+    /**
+     * Whether both groups judge health in the same way. Services are among the loose fields. Under a version without
+     * deployments, they may never have been used to judge health.
+     */
     private static boolean judgesAlike(TaskGroup before, TaskGroup after) {
         Update then = before.update();
         Update now = after.update();
@@ -246,7 +254,7 @@ final class PlanEffect {
         return passed.equals(looseFields(after));
     }
 
-    /** By task; those of the group have the empty name. */
+    /** The loose fields by the name of their task; the group's own fields have the empty name. */
     private static SortedMap<String, Opaque> looseFields(TaskGroup group) {
         SortedMap<String, Opaque> fields = new TreeMap<>();
         fields.put("", group.loose());
@@ -284,8 +292,9 @@ final class PlanEffect {
     }
 
     /**
-     * Losses are counted along the links between allocations. So an allocation that has outlasted its replacements must
-     * be able to get another one, and to be the last of its name.
+     * Unlinks a reconnected allocation from its successors if all of them are stopped. Losses are counted along the
+     * links between allocations. So an allocation that has outlasted its replacements must be able to get another one,
+     * and to be the last of its name.
      */
     private void unlinkStoppedSuccessors(AllocationEdit reconnected) {
         History history = reconnected.history();
@@ -332,7 +341,7 @@ final class PlanEffect {
         return placedCount;
     }
 
-    /** For the plan of a backlog, the jobs that get its placements; else null. */
+    /** The tasks that get the placements of a backlog's plan; null for any other plan. */
     private @Nullable Iterator<JobVersion> takeTasks() {
         BacklogWriter backlog = BacklogWriter.of(entry, job);
         return backlog == null
@@ -365,7 +374,7 @@ final class PlanEffect {
         return 1;
     }
 
-    /** Most placements need no such object. */
+    /** Creates the id as an object, which most placements do not need. */
     private AllocationId idOf(long sequence) {
         return new AllocationId(entry.term(), sequence);
     }
@@ -379,7 +388,7 @@ final class PlanEffect {
         }
     }
 
-    /** Writes place {@code row} and those that can be written with it; returns their number. */
+    /** Writes place {@code row} and the following places that can be written with it; returns their number. */
     private int place(int row, long sequence) {
         AllocationDraft draft = entry.state().allocationDraft();
         TaskGroup group = begunGroup != null && isLikeBegun(row) ? begunGroup : begin(row, draft);
@@ -419,7 +428,7 @@ final class PlanEffect {
                 && places.group(row).equals(places.group(begunRow));
     }
 
-    /** Gives the draft what place {@code row} shares with the following ones, and returns its group. */
+    /** Sets the fields of the draft that place {@code row} shares with the following places, and returns its group. */
     private TaskGroup begin(int row, AllocationDraft draft) {
         long version = places.jobVersion(row);
         boolean isCurrent = version == current().version();

@@ -14,14 +14,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives batch work the default time limit of its node pool, and finds the jobs above the highest
+ * Gives batch work the default time limit of its node pool, and finds the jobs that exceed the pool's highest limit
  * ({@code engine/docs/jobs/jobs.md#default-and-highest-time-limits}). Owned by one thread.
  *
  * <p>The default becomes part of the stored job, so that the queue, clients and workers need not know the setting.
  * Apply writes it, since apply also makes the children of periodic and parameterized jobs.
  */
 final class PoolTimeLimits {
-    // Jobs of one template share their groups, and go on doing so.
+    // Jobs of one template share their groups. This cache lets them share the limited groups too.
     private List<TaskGroup> lastGroups = List.of();
     private long lastLimitMs;
     private List<TaskGroup> lastLimited = List.of();
@@ -74,7 +74,7 @@ final class PoolTimeLimits {
         return null;
     }
 
-    /** Such as {@code 1h30m}. */
+    /** Formats a duration, for example as {@code 1h30m}. */
     private static String text(long timeMs) {
         return Duration.ofMillis(timeMs).toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }

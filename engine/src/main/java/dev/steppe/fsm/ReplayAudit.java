@@ -73,7 +73,10 @@ public final class ReplayAudit {
                     objection.reason());
         }
 
-        /** An accepted plan concludes by itself or on its own view, and only refusals use up the attempts. */
+        /**
+         * Whether the conclusion shows that the row was refused at the time too. An accepted plan concludes by itself
+         * or on its own view, and only refusals use up the attempts.
+         */
         boolean isConfirmedBy(Command.ConcludeEvaluations.Conclusion conclusion) {
             return concludes
                     || conclusion.status() == Evaluation.Status.FAILED
@@ -86,19 +89,25 @@ public final class ReplayAudit {
         }
     }
 
-    /** {@code stopsAtLoss} receives what is lost, once, and returns whether it has stopped the server. */
+    /**
+     * Creates an audit. {@code stopsAtLoss} receives a description of the loss, once, and returns whether it has
+     * stopped the server.
+     */
     public ReplayAudit(Supplier<PluginChecks> plugins, Consumer<String> onWarning, Predicate<String> stopsAtLoss) {
         this.onWarning = onWarning;
         this.stopsAtLoss = stopsAtLoss;
         checks = new LegacyChecks(plugins, this::onObjection);
     }
 
-    /** For a state machine that recovers no server's directory. */
+    /** An audit that reports nothing, for a state machine that recovers no server's directory. */
     public static ReplayAudit silent() {
         return new ReplayAudit(PluginChecks::installed, warning -> {}, loss -> false);
     }
 
-    /** The log had entries up to {@code index} when it was opened. Call it before the first entry is applied. */
+    /**
+     * Records that the log had entries up to {@code index} when it was opened. Call it before the first entry is
+     * applied.
+     */
     public void replaysUpTo(long index) {
         lastReplayedIndex = index;
     }
@@ -129,7 +138,7 @@ public final class ReplayAudit {
         }
     }
 
-    /** The entry at {@code index} of the log was applied to {@code state}. */
+    /** Notes that the entry at {@code index} of the log was applied to {@code state}. */
     void onEntry(long index, Command command, CommandOutcome outcome, VerifyView state) {
         if (index <= lastReplayedIndex) {
             if (command instanceof Command.CommitPlans commit && outcome instanceof CommandOutcome.PlansJudged judged) {
@@ -213,7 +222,10 @@ public final class ReplayAudit {
         }
     }
 
-    /** Entries up to {@code index} are applied, and not yet published. Reports a loss once the replay has ended. */
+    /**
+     * Notes that the entries up to {@code index} are applied, and not yet published. Reports a loss once the replay has
+     * ended.
+     */
     void onApplied(long index) {
         if (lastReplayedIndex == 0 || index < lastReplayedIndex) {
             return;

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Client reports and requested transitions of allocations. A client status only moves forward (pending, running,
  * terminal); a terminal or lost allocation stays so, because it may have been replaced. A terminal allocation is
  * unhealthy unless it completed and its job runs to completion. For a stopped allocation the status is stored and the
- * health ignored. The {@link ReportTriggers} tell which reports evaluate their job
+ * health ignored. The {@link ReportTriggers} decide which reports evaluate their job
  * ({@code engine/docs/reference/allocations.md#client-reports}).
  *
  * <p>A time-out is stored as a failure with its cause, and so is the interruption of work that runs to completion. Both
@@ -58,7 +58,7 @@ final class ReportCommands {
     private final ReportTriggers policy;
     private final DeploymentDeltas deltas = new DeploymentDeltas();
     private final TreeMap<JobKey, Trigger> triggers = new TreeMap<>();
-    /** By job and follow-up evaluation, how many allocations name it. Filled on demand; look-up only. */
+    /** How many allocations name each follow-up evaluation, by job. Filled on demand; look-up only. */
     private Map<JobKey, Map<Long, Integer>> followerCounts = Map.of();
 
     private ReportCommands(EntryTx entry, Fields fields) {
@@ -100,7 +100,10 @@ final class ReportCommands {
                         RefusalCode.NODE_NOT_FOUND, command.nodes().get(0).nodeId());
     }
 
-    /** A leader's entry can overtake the one that raises the level, if the log has declined that one. */
+    /**
+     * Whether the command uses fields of level 4. A leader's entry can overtake the entry that raises the level, if the
+     * log has declined that entry.
+     */
     private static boolean needsLevel4(Command.Report command) {
         return command.has(ReportItem.TASK_STATES) || (command.isBatch() && command.has(ReportItem.MESSAGE));
     }
@@ -116,7 +119,7 @@ final class ReportCommands {
         }
     }
 
-    /** The message of an allocation that has ended stays, like its status. */
+    /** Stores the reported messages. An allocation that has ended keeps its message, like its status. */
     private static void storeMessages(EntryTx entry, NodeReport report) {
         String nodeId = report.nodeId();
         for (int i = 0; i < report.items().size(); i++) {
@@ -199,7 +202,10 @@ final class ReportCommands {
         }
     }
 
-    /** A node that was removed and has registered again awaits no earlier allocation, so only its end is recorded. */
+    /**
+     * Whether the report is ignored. A node that was removed and has registered again awaits no earlier allocation, so
+     * only the allocation's end is recorded.
+     */
     private boolean isTooLate(AllocationCursor row, ReportItem report, NodeRow node) {
         return row.isServerTerminal()
                 && node.createIndex() > row.createIndex()
@@ -207,7 +213,7 @@ final class ReportCommands {
                 && entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS);
     }
 
-    /** Transitions accumulate: a request never cancels an earlier one. */
+    /** Requests a transition for the allocations. Transitions accumulate: a request never cancels an earlier one. */
     static CommandOutcome mark(EntryTx entry, Command.MarkAllocations command) {
         for (AllocationId id : command.ids()) {
             AllocationCursor row = entry.state().cursorAt(id);
@@ -237,7 +243,10 @@ final class ReportCommands {
         });
     }
 
-    /** Returns whether the field has changed. The row is then written too, so that watchers see the change. */
+    /**
+     * Stores whether the allocation is failing, and returns whether that has changed. The row is then written too, so
+     * that watchers see the change.
+     */
     private boolean storeFailing(AllocationEdit row, ReportItem report) {
         StateTx state = entry.state();
         boolean isChange = state.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
@@ -295,7 +304,7 @@ final class ReportCommands {
         noteTrigger(row, policy.triggerOf(row, before, beforeIndex, node));
     }
 
-    /** A job gets one evaluation, and a reconnection goes before every other trigger. */
+    /** Notes the trigger for the job's single evaluation. A reconnection takes precedence over every other trigger. */
     private void noteTrigger(AllocationCursor row, @Nullable Trigger trigger) {
         if (trigger == Trigger.RECONNECT) {
             triggers.put(row.job(), trigger);
@@ -334,7 +343,10 @@ final class ReportCommands {
         entry.state().putEvaluation(followUp.withStatus(Evaluation.Status.CANCELED, 0, List.of(), entry.index()));
     }
 
-    /** No report changes the follow-up of an allocation, so one reading of the job serves the whole entry. */
+    /**
+     * Counts the job's allocations by follow-up evaluation. No report changes the follow-up of an allocation, so one
+     * reading of the job serves the whole entry.
+     */
     private Map<Long, Integer> countFollowers(JobKey job) {
         Map<Long, Integer> counts = new HashMap<>(); // look-up only
         for (AllocationCursor row = entry.state().cursorOfJob(job); row.next(); ) {

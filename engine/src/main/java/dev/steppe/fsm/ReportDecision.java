@@ -52,7 +52,10 @@ final class ReportDecision implements ReportTriggers {
         return decided.isEmpty() ? null : decided.get(row.id());
     }
 
-    /** Reports change no job, and neighbouring reports are mostly for the same job. */
+    /**
+     * Whether the job has changed since the leader's view. The last unchanged job is cached: reports change no job, and
+     * neighbouring reports are mostly for the same job.
+     */
     private boolean hasChanged(JobKey job) {
         if (job.equals(lastUnchanged)) {
             return false;

@@ -51,7 +51,10 @@ final class ReportRules {
         return refusal != null ? refusal : CommandRules.rows("allocations", Math.max(statusCount, statesCount));
     }
 
-    /** Apply stores task states unread, and a few compact bytes can stand for a long text. */
+    /**
+     * Checks the sizes of the message and the task states. Apply stores task states unread, and a few compact bytes can
+     * expand to a long text.
+     */
     private static @Nullable Refusal ofItem(ReportItem item) {
         int messageChars = item.message().length();
         if (messageChars > ReportItem.MESSAGE_MAX_CHARS) {

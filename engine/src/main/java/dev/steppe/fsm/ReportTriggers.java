@@ -6,7 +6,7 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.state.AllocationCursor;
 import org.jspecify.annotations.Nullable;
 
-/** Tells apply which reports of an entry evaluate their job. */
+/** Decides in apply which reports of an entry evaluate their job. */
 sealed interface ReportTriggers permits ReportDecision, OldReportPolicy {
     /**
      * The trigger of the evaluation; null if the job needs none.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The specification that a command would give to a job. The budget and the apply level judge this instead of the
- * command, so that they treat a like request alike, whichever way it arrives.
+ * command, so that they treat equivalent requests alike, whichever command carries them.
  *
  * @param source empty if the command has none
  */
@@ -49,7 +49,7 @@ public record RequestedJob(Job spec, Opaque source) {
         };
     }
 
-    /** The job of {@code item}, with what it preserves of the stored one. */
+    /** The job of {@code item}, with the values that it preserves from the stored job. */
     static Job specOf(Submission item, StateReads state) {
         JobVersion current =
                 item.preservation().isEmpty() ? null : state.job(item.job().key());
@@ -90,7 +90,7 @@ public record RequestedJob(Job spec, Opaque source) {
                 return false;
             }
         }
-        // What the block of regions means for this region is already part of its copy.
+        // The effect of the multiregion block on this region is already part of the region's copy.
         return scaled.withGroups(known.groups())
                 .withMultiregion(known.multiregion())
                 .equals(known);

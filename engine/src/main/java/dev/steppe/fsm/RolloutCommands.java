@@ -133,8 +133,8 @@ final class RolloutCommands {
     }
 
     /**
-     * Whether a region only records what it has seen elsewhere, so that its next leader knows it too: that another has
-     * failed while it is blocked, or that a newer version has begun.
+     * Whether the command only records what this region has seen elsewhere, so that its next leader knows it too: that
+     * another region has failed while this region is blocked, or that a newer version has begun.
      */
     private static boolean recordsObservation(EntryTx entry, Deployment deployment, Command.MoveRollout command) {
         boolean applies = command.reason() == StatusReason.PEER
@@ -146,13 +146,16 @@ final class RolloutCommands {
                 && entry.state().follows(ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES);
     }
 
-    /** The number of a version may be higher here than in other regions; see {@link StagedVersions}. */
+    /**
+     * Whether the deployment belongs to {@code version}. The number of a version may be higher here than in other
+     * regions; see {@link StagedVersions}.
+     */
     private static boolean hasVersion(EntryTx entry, Deployment deployment, long version) {
         long own = deployment.version().jobVersion();
         return own == version || (own > version && entry.state().follows(ApplyRule.WAITING_REGIONS_ROLL_BACK));
     }
 
-    /** Ends the wait of a region that is complete; an operator need not wait for its time. */
+    /** Ends the wait of a region that is complete; an operator may end it before the bake time is over. */
     private static CommandOutcome complete(EntryTx entry, Deployment deployment, boolean isRequested) {
         RolloutMembership baking = DeploymentTransitions.baking(deployment);
         if (baking == null || !deployment.isHealthy()) {
@@ -192,7 +195,7 @@ final class RolloutCommands {
     private static boolean isUnproven(EntryTx entry, Deployment deployment, RolloutVerb verb) {
         boolean leadsToSuccess =
                 verb == RolloutVerb.PREPARE || verb == RolloutVerb.COMMIT || verb == RolloutVerb.UNBLOCK;
-        // In a strict rollout, other regions rely on the promise of one that is unblocking.
+        // In a strict rollout, other regions rely on the promise of a region that is unblocking.
         RolloutMembership membership = deployment.membership();
         boolean isPromised = membership != null && membership.isPromised(deployment.status());
         return leadsToSuccess
@@ -201,7 +204,10 @@ final class RolloutCommands {
                 && entry.state().follows(ApplyRule.HEALTH_COUNTS_UNTIL_SUCCESS);
     }
 
-    /** A stall time is only ever extended ({@code engine/docs/jobs/rollouts.md#stall-time}). */
+    /**
+     * Extends the stall time of a waiting region. A stall time is only ever extended
+     * ({@code engine/docs/jobs/rollouts.md#stall-time}).
+     */
     static CommandOutcome refreshStall(EntryTx entry, Command.RefreshStall command) {
         Deployment deployment = find(entry, command.job(), command.rolloutId());
         RolloutMembership membership = deployment == null ? null : deployment.membership();
@@ -240,7 +246,7 @@ final class RolloutCommands {
                     membership.rolloutId(),
                     earlier.status().text());
         }
-        // A version that was withdrawn keeps its number, as others may still ask for its rollout.
+        // A withdrawn version keeps its number, as other regions may still query its rollout.
         long highest = entry.state().follows(ApplyRule.ROLLOUTS_ARE_STAGED_ONCE)
                 ? entry.nextVersion(spec.key()) - 1
                 : entry.highestVersion(spec.key());
@@ -253,7 +259,7 @@ final class RolloutCommands {
                 : entry.refused(RefusalCode.JOB_INDEX_CONFLICT, spec.key(), command.checkIndex(), checkIndex);
     }
 
-    /** Why {@code spec} is no version of the stored job for several regions; null if it is. */
+    /** Why {@code spec} is not a valid multi-region version of the stored job; null if it is. */
     static @Nullable Refusal checkKind(StateReads state, Job spec) {
         Refusal refusal = JobCommands.kindChange(state.job(spec.key()), spec);
         return refusal == null && spec.multiregion() == null
@@ -272,7 +278,8 @@ final class RolloutCommands {
         Job spec = ScaledCounts.keep(entry.state(), current, staged.spec());
         long hash = spec.equals(staged.spec()) ? staged.specHash() : entry.specHash(spec);
         JobVersion row = JobRows.next(current, spec, staged.version(), staged.version(), hash, entry.index());
-        // Stored again below: the source of a first version is older than the job, like that of a purged one.
+        // The source is stored again below. That of a first version is older than the job, so it would look like the
+        // source of a purged job.
         Opaque source = JobRecords.sourceOf(entry, pending.job(), staged.version());
         DeploymentTransitions.setStaged(entry, pending.job(), newest.above(pending.id()));
         DeploymentTransitions.cancelPending(entry, staged.covered(), StatusReason.SUPERSEDED);
@@ -310,8 +317,8 @@ final class RolloutCommands {
     }
 
     /**
-     * The reason with the requesting region, unless this region itself noticed that another one failed, because the
-     * command does not name it.
+     * The reason, with the name of the requesting region. The name is omitted if this region itself noticed that
+     * another region failed, because the command does not name the failed region.
      */
     private static CodedReason requestedBy(Deployment deployment, Command.MoveRollout command) {
         RolloutMembership membership = deployment.membership();

@@ -34,7 +34,7 @@ final class SettingCommands {
         if (command.level() > entry.state().level()) {
             boolean isNewRegion = entry.state().level() == 0 && entry.state().nodeCount() == 0;
             if (!isNewRegion) {
-                entry.requestSnapshot(); // No later start replays the entries of the lower level.
+                entry.requestSnapshot(); // A later start then replays no entry of the lower level.
             }
             raise(entry.state(), command.level(), entry.index());
         }
@@ -42,8 +42,8 @@ final class SettingCommands {
     }
 
     /**
-     * Converts the gates. Records the nodes' amounts, and where the sweep begins, which leaves the jobs of earlier
-     * releases as they are.
+     * Raises the level of the state. Converts the gates, records the nodes' amounts, and records the index at which the
+     * sweep begins, so that the sweep leaves the jobs of earlier releases unchanged.
      */
     static void raise(StateTx state, int level, long index) {
         boolean wasSwept = state.follows(ApplyRule.LEADERS_SWEEP_JOBS);
@@ -61,7 +61,7 @@ final class SettingCommands {
         }
     }
 
-    /** Keeps the claims of an existing volume: only the state knows which allocations use it. */
+    /** Stores a volume. An existing volume keeps its claims: only the state knows which allocations use it. */
     static CommandOutcome volume(EntryTx entry, Command.PutVolume command) {
         Volume given = command.volume();
         if (given.namespace().isEmpty() || given.id().isEmpty()) {
@@ -83,8 +83,8 @@ final class SettingCommands {
     }
 
     /**
-     * A host volume can be removed although terminal allocations left data there: their group then starts without data
-     * elsewhere.
+     * Removes a volume. A host volume can be removed although terminal allocations left data there: their group then
+     * starts without data elsewhere.
      */
     static CommandOutcome dropVolume(EntryTx entry, Command.DropVolume command) {
         Volume volume = entry.state().volume(command.namespace(), command.id());

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a {@link Setting} in a region below its level, whose servers could not decode it, or would store it without
- * effect. An earlier release may have stored such a job as labels; that job may go on and shrink. Stateless, any
- * thread.
+ * effect. An earlier release may have stored such a job as labels; that job may keep running and may shrink. Stateless,
+ * any thread.
  */
 final class SettingLevels {
     private SettingLevels() {}
@@ -54,7 +54,7 @@ final class SettingLevels {
         return setting.field().level() > level;
     }
 
-    /** Whether it is an amount, a limit or a dependency, without which work would start that has to wait. */
+    /** Whether the setting is an amount, a limit or a dependency, without which work would start that has to wait. */
     private static boolean guardsStarts(Setting<?> setting) {
         return setting.field().level() == SpecSettings.AMOUNTS.field().level();
     }

@@ -16,14 +16,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evicts what no longer fits on a node that has registered with less
+ * Evicts the allocations that no longer fit on a node that has registered with less capacity
  * ({@code engine/docs/operate/nodes.md#a-node-that-shrinks}).
  */
 final class ShrunkNode {
     private ShrunkNode() {}
 
     /**
-     * The node was {@code before}, and is stored anew. Its registration creates the evaluations.
+     * Evicts from a node that was {@code before} and has just been stored anew. Its registration creates the
+     * evaluations.
      *
      * @param decided what the leader has found lost; null if nothing
      */

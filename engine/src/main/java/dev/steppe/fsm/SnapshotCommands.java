@@ -21,15 +21,20 @@ import java.util.Locale;
  * chunks, which wait in the key-value table, so that a server that restarts or joins meanwhile has them too.
  *
  * <p>The chunks are stored under {@code snapshot-upload/}, and from apply level 3 on form one zlib stream. The first
- * chunk removes every other upload. The garbage collector removes an upload that has stood still for four minutes.
+ * chunk removes every other upload. The garbage collector removes an upload that has made no progress for four minutes.
  */
 final class SnapshotCommands {
     private static final String CHUNKS = Command.StageSnapshot.KEY_PREFIX;
-    /** Least distance from the indexes of both logs, for entries that a lost region wrote after the save. */
+    /**
+     * The minimum gap above the indexes of both logs, which leaves room for entries that a lost region wrote after the
+     * snapshot was saved.
+     */
     private static final long INDEX_GAP = 1 << 20;
-    /** Half of what the id of an evaluation has room for. */
+    /** The highest index that can be restored: half of the range that the id of an evaluation can hold. */
     private static final long INDEX_MAX = 1L << 46;
-    /** The fence ends by itself, should the leader's epoch be lost while it goes on leading. */
+    /**
+     * How long the fence lasts at most. It ends by itself in case the epoch entry is lost without a change of leader.
+     */
     private static final long FENCE_MS = 10_000;
 
     private final StateStore store;
@@ -38,7 +43,7 @@ final class SnapshotCommands {
         this.store = store;
     }
 
-    /** The first chunk of an upload removes those of all others, finished or not. */
+    /** Stores a chunk. The first chunk of an upload removes the chunks of all other uploads, finished or not. */
     static CommandOutcome stage(EntryTx entry, Command.StageSnapshot command) {
         StateTx state = entry.state();
         if (command.number() == 0) {

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * At level 3, apply evicts for whatever a probe has missed, and a region is at that level while it is upgraded. So the
- * leader registers such a node with the parts that its allocations use, unless they are lost by the rules of level 4.
+ * Prevents needless evictions during an upgrade. At level 3, apply evicts for whatever a probe has missed, and a region
+ * is at that level while it is upgraded. So the leader registers such a node with the parts that its allocations use,
+ * unless they are lost by the rules of level 4.
  */
 public final class SparingRegistration {
     private static final Comparator<DeviceGroup> BY_MODEL = Comparator.comparing(DeviceGroup::vendor)

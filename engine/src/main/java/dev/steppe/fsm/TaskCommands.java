@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * its cost.
  */
 final class TaskCommands {
-    /** By {@link #shapeKeyOf}: the id of the backlog or task that was stored last, which owns the row. */
+    /** The id of the backlog or task that was stored last, by {@link #shapeKeyOf}. That job owns the row. */
     static final KeyValueTable<JobKey, String> NEWEST = new KeyValueTable<>(
             "backlog-newest/",
             KeyCodec.JOB,
@@ -42,7 +42,10 @@ final class TaskCommands {
             (state, shape, row) ->
                     state.job(new JobKey(shape.namespace(), row.value().text())) == null);
 
-    /** A backlog has one place in the queue. So a task passes no job that was submitted more than this before it. */
+    /**
+     * How long a backlog accepts new tasks. A backlog has one place in the queue, so a task overtakes no job that was
+     * submitted more than this long before it.
+     */
     private static final long OPEN_MS = 1_000;
 
     /** A timetable with so many chunks gets no further task, since the start of each task reads them all. */
@@ -69,7 +72,7 @@ final class TaskCommands {
                 && sharedSettingsOf(job).fields().size() == 1;
     }
 
-    /** Stores those of {@link Submission#TASKS} that the state does not know. */
+    /** Stores the tasks in {@link Submission#TASKS} that the state does not know. */
     static CommandOutcome submitAll(EntryTx entry, Submission item) {
         String namespace = item.job().key().namespace();
         Set<String> names = new HashSet<>(); // look-up only
@@ -82,7 +85,10 @@ final class TaskCommands {
         return registered(entry, unknown.isEmpty() ? 0 : add(entry, item.job(), unknown, entry.nowMs()));
     }
 
-    /** Stores a task that the state does not know, if it has a start time or others of its shape wait; else null. */
+    /**
+     * Stores an unknown task in a backlog if it has a start time or other tasks of its shape wait; otherwise returns
+     * null.
+     */
     static @Nullable CommandOutcome submit(EntryTx entry, Submission item) {
         Job job = item.job();
         WaitingTask task = WaitingTask.of(job);
@@ -114,9 +120,9 @@ final class TaskCommands {
     }
 
     /**
-     * Returns the id of the one evaluation that it may create, or 0.
+     * Adds the tasks to a backlog, and returns the id of the evaluation that this creates, or 0 if none.
      *
-     * @param shape is like the jobs of the tasks
+     * @param shape a job that has the shape of the tasks
      * @param submittedMs the log time by which the tasks were submitted. If due tasks counted from now, each might
      *     begin a backlog while no worker runs, and the state would outgrow its budget without any submission to
      *     refuse.
@@ -160,12 +166,15 @@ final class TaskCommands {
         return entry.createEvaluation(job, Evaluation.Trigger.JOB_REGISTER, 0, 0);
     }
 
-    /** The settings without those that differ between the tasks of a shape. */
+    /** The job's settings without the input and the start time, which differ between the tasks of a shape. */
     private static Meta sharedSettingsOf(Job job) {
         return job.settings().withBytes(SpecSettings.INPUT, Opaque.NONE).with(SpecSettings.START_MS, 0L);
     }
 
-    /** After a plan: tasks may have come since its view, although it has completed its evaluation. */
+    /**
+     * Evaluates a backlog again after a plan has completed its evaluation, since tasks may have arrived after the
+     * plan's view.
+     */
     static void afterPlan(EntryTx entry, JobVersion job, long evalId) {
         BacklogWriter backlog = BacklogWriter.of(entry, job);
         Evaluation planned = entry.state().evaluation(evalId);
@@ -177,7 +186,7 @@ final class TaskCommands {
         }
     }
 
-    /** The same if the evaluation ends in an entry after its plan, or has no plan. */
+    /** Evaluates a backlog again if its evaluation ends in a later entry than its plan, or has no plan. */
     static void afterConclusion(EntryTx entry, JobKey key) {
         JobVersion job = key.id().startsWith(BACKLOG_PREFIX) ? entry.state().job(key) : null;
         if (job != null

@@ -36,17 +36,23 @@ public final class TimeLimits {
     /** The time in which a worker ends the tasks and reports that: after the limit, and again after the stop. */
     public static final long GRACE_MS = 60_000;
 
-    /** A worker with a session leaves the limit to the servers. It needs only the time to report an end. */
+    /**
+     * The grace time for a worker with a session. Such a worker leaves the limit to the servers, and needs only the
+     * time to report an end.
+     */
     public static final long SESSION_GRACE_MS = 1_000;
 
     private TimeLimits() {}
 
-    /** Whether a time limit applies to it now. One that is disconnected may have finished long ago. */
+    /**
+     * Whether a time limit applies to the allocation now. A disconnected allocation is exempt, as it may have finished
+     * long ago.
+     */
     public static boolean isRunning(AllocationCursor row) {
         return row.status().client() == ClientStatus.RUNNING && !row.isServerTerminal();
     }
 
-    /** Whether it was stopped at its limit, and its run still waits for its end. */
+    /** Whether the allocation was stopped at its limit, and its run still waits for its end. */
     public static boolean isEnding(AllocationCursor row) {
         return row.isOverdue() && !row.isHung();
     }
@@ -84,7 +90,10 @@ public final class TimeLimits {
         return startMs + limitMs + (WorkerSessions.openIndex(state, row.nodeId()) > 0 ? SESSION_GRACE_MS : GRACE_MS);
     }
 
-    /** Whether it is to be stopped, or is hung, at {@code nowMs}. A node that is away cannot have reported an end. */
+    /**
+     * Whether the allocation is to be stopped, or is hung, at {@code nowMs}. A node that is away cannot have reported
+     * an end.
+     */
     public static boolean isDue(StateReads state, AllocationCursor row, long nowMs) {
         long limitMs = isRunning(row) ? limitMs(state, row) : 0;
         boolean isLate =
@@ -93,7 +102,10 @@ public final class TimeLimits {
         return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
     }
 
-    /** Skips the allocations that have ended meanwhile, or have a higher limit now. */
+    /**
+     * Stops the allocations that are due, or marks them as hung. Skips allocations that have ended meanwhile, or have a
+     * higher limit now.
+     */
     static CommandOutcome apply(EntryTx entry, Command.TimeOutAllocations command) {
         DeploymentDeltas deltas = new DeploymentDeltas();
         for (AllocationId id : command.ids()) {
@@ -116,7 +128,7 @@ public final class TimeLimits {
         return entry.done();
     }
 
-    /** The other members of a gang may have to stop. */
+    /** Marks an overdue allocation as hung. A gang is evaluated, since its other members may have to stop. */
     private static void giveUp(EntryTx entry, AllocationEdit row) {
         JobVersion job = entry.state().job(row.job());
         Allocation.Status before = row.status();
@@ -128,7 +140,7 @@ public final class TimeLimits {
         }
     }
 
-    /** An overdue allocation no longer runs. It stays stopped if its job has another version by now. */
+    /** Records that an overdue allocation no longer runs. It stays stopped if its job has another version by now. */
     static void end(EntryTx entry, AllocationEdit row) {
         JobVersion job = entry.state().job(row.job());
         boolean isAttempt = job != null && row.origin().isOf(job);
@@ -149,7 +161,7 @@ public final class TimeLimits {
         }
     }
 
-    /** Once in an entry. */
+    /** Evaluates the job, at most once in an entry. */
     private static void evaluate(EntryTx entry, JobVersion job) {
         Evaluation last = entry.state().lastEvaluationOf(job.key());
         if (last == null || last.createIndex() != entry.index() || last.waitUntilMs() != 0) {

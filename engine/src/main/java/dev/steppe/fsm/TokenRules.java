@@ -26,7 +26,9 @@ import dev.steppe.state.StateView;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a client token needs for the commands that take more than one capability. Stateless, any thread. */
+/**
+ * The rights that a client token needs for the commands that require more than one capability. Stateless, any thread.
+ */
 public final class TokenRules {
     private TokenRules() {}
 
@@ -72,7 +74,10 @@ public final class TokenRules {
                         .anyMatch(kept -> isSameButForStrategy(Interpolation.submissionOf(kept.spec()), submission));
     }
 
-    /** The defaults of the strategy may have changed since the kept version was submitted. */
+    /**
+     * Whether the jobs differ at most in their strategy. The defaults of the strategy may have changed since the kept
+     * version was submitted.
+     */
     private static boolean isSameButForStrategy(@Nullable Job kept, Job job) {
         Multiregion before = kept == null ? null : kept.multiregion();
         Multiregion now = job.multiregion();
@@ -82,7 +87,7 @@ public final class TokenRules {
                         .equals(kept);
     }
 
-    /** What an operator needs to request {@code verb} of a region. */
+    /** The capability that an operator needs to request {@code verb} of a region. */
     public static Capability capabilityOf(RolloutVerb verb) {
         return switch (verb) {
             case HOLD, RESUME -> Capability.PAUSE_DEPLOYMENT;
@@ -93,7 +98,9 @@ public final class TokenRules {
         };
     }
 
-    /** What an operator needs for a command to the rollout watcher, which may know more verbs than these. */
+    /**
+     * The capability that an operator needs for a command to the rollout watcher, which may know more verbs than these.
+     */
     public static Capability capabilityOf(String verb) {
         return switch (verb) {
             case "status" -> Capability.READ_JOB;
@@ -104,7 +111,7 @@ public final class TokenRules {
         };
     }
 
-    /** What a stop needs. */
+    /** The capability that a stop or purge needs. */
     public static Capability capabilityOf(Command.DeregisterJob stop) {
         return stop.purge() ? Capability.PURGE_JOB : Capability.DEREGISTER_JOB;
     }
@@ -126,7 +133,7 @@ public final class TokenRules {
         return true;
     }
 
-    /** The earlier version may mount volumes that the current one does not. */
+    /** Whether the rights cover a revert. The earlier version may mount volumes that the current version does not. */
     public static boolean revert(Command.RevertJob command, Rights rights, StateView view) {
         JobVersion version = view.jobVersion(command.job(), command.version());
         return rights.allows(Capability.REVERT_JOB, command.job().namespace())
@@ -178,7 +185,7 @@ public final class TokenRules {
         return !command.writes().isEmpty() && command.writes().stream().allMatch(write -> mayWrite(rights, write));
     }
 
-    /** Every other table needs a management token. */
+    /** Whether the rights cover the write. A table that is not named here needs a management token. */
     private static boolean mayWrite(Rights rights, Write write) {
         String pool = QueueSettings.OF_POOLS.keyOf(write.key());
         pool = pool != null ? pool : TimeLimitSettings.OF_POOLS.keyOf(write.key());

@@ -91,7 +91,10 @@ final class VersionCommands {
                 : refusal;
     }
 
-    /** A region that is scaled from 0 may be taking over from another one, so its deployment delays no scaling. */
+    /**
+     * Whether the current version has already passed a deployment without replicas. A region that is scaled from 0 may
+     * be taking over from another one, so its deployment delays no scaling.
+     */
     private static boolean isTriedAfterScaling(StateReads state, JobVersion current) {
         return state.follows(ApplyRule.REGIONS_RETURN_TO_WHAT_SERVED)
                 && state.deploymentsOfJob(current.key()).stream()
@@ -140,8 +143,8 @@ final class VersionCommands {
     }
 
     /**
-     * Changes the count of the current version of a job of several regions. What its deployment waits for can only
-     * become less: more allocations are no progress of the rollout. But a version that has passed at count 0 must prove
+     * Changes the count of the current version of a job of several regions. The goal of its deployment can only fall,
+     * since more allocations are not progress of the rollout. But a version that has passed at count 0 must prove
      * itself with its first allocations.
      */
     private static CommandOutcome scaleInPlace(
@@ -211,7 +214,7 @@ final class VersionCommands {
         return entry.refused(RefusalCode.VERSION_NOT_FOUND, version, job);
     }
 
-    /** Makes a version stable, or not. */
+    /** Marks a version as stable, or removes that mark. */
     static CommandOutcome mark(EntryTx entry, Command.MarkVersion command) {
         if (!entry.state().follows(ApplyRule.OPERATORS_MARK_VERSIONS)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");

@@ -4,8 +4,8 @@ import dev.steppe.state.page.OrdinalRun;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the allocations in the journal of a view, each beside its state in the view before. Creates no records; the
- * cursors that it returns must not be moved. Used by one thread.
+ * Walks the allocations in the journal of a view, each together with its state in the previous view. Creates no
+ * records; the cursors that it returns must not be moved. Used by one thread.
  */
 public final class AllocationChanges {
 
@@ -13,7 +13,7 @@ public final class AllocationChanges {
     private final StoredCursor before;
     private final long beforeIndex;
 
-    /** {@code after} directly follows {@code before}. */
+    /** Creates a walk over the journal of {@code after}, which must directly follow {@code before}. */
     public AllocationChanges(StateView before, StateView after) {
         now = after.journal().storedAllocations();
         this.before = new StoredCursor(before.allocations(), OrdinalRun.EMPTY);
@@ -30,7 +30,10 @@ public final class AllocationChanges {
         return now;
     }
 
-    /** The allocation in the earlier view; null if that does not have it. Costs a search, unless it is new. */
+    /**
+     * The allocation in the earlier view; null if that view does not have it. Costs a search, unless the allocation is
+     * new.
+     */
     public @Nullable AllocationCursor before() {
         return now.createIndex() <= beforeIndex && before.seekIdOf(now) ? before : null;
     }

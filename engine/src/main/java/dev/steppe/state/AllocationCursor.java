@@ -58,7 +58,7 @@ public interface AllocationCursor {
      */
     int positionOf(AllocationId id);
 
-    /** Allocates. */
+    /** The allocation's id. Allocates. */
     AllocationId id();
 
     /** Whether the current allocation has this id. */
@@ -70,7 +70,7 @@ public interface AllocationCursor {
 
     String group();
 
-    /** The number in its name. */
+    /** The number in the allocation's name. */
     int ordinal();
 
     String nodeId();
@@ -79,7 +79,7 @@ public interface AllocationCursor {
 
     Resources resources();
 
-    /** Allocates, unless it is null. */
+    /** The id of the predecessor, or null. Allocates, unless it is null. */
     @Nullable
     AllocationId previous();
 
@@ -89,10 +89,10 @@ public interface AllocationCursor {
 
     long modifyIndex();
 
-    /** Allocates if the allocation has ports. */
+    /** The ports, cores, devices and amounts that the allocation holds. Allocates if it has ports. */
     Held held();
 
-    /** Whether it holds a port with this number, on any address. */
+    /** Whether the allocation holds a port with this number, on any address. */
     boolean holdsPort(int number);
 
     /**
@@ -108,12 +108,12 @@ public interface AllocationCursor {
         return false;
     }
 
-    /** Allocates. */
+    /** The allocation's history. Allocates. */
     History history();
 
     /**
-     * Whether its history has nothing but times and the summary of its tasks: no successor, preemption, transition,
-     * reschedule attempt, follow-up or status set by the server.
+     * Whether the allocation's history has nothing but times and the summary of its tasks: no successor, preemption,
+     * transition, reschedule attempt, follow-up or status set by the server.
      */
     boolean hasPlainHistory();
 
@@ -137,7 +137,7 @@ public interface AllocationCursor {
         return status().overdue();
     }
 
-    /** Whether the servers have given up waiting for its end after its time limit. It may still run. */
+    /** Whether the servers have given up waiting for the allocation's end after its time limit. It may still run. */
     default boolean isHung() {
         return status().cause() == StopCause.HUNG;
     }
@@ -147,7 +147,9 @@ public interface AllocationCursor {
         return hasPlainHistory() ? History.Transition.NONE : history().transition();
     }
 
-    /** Whether a drain has stopped it without a replacement, and nobody has requested one since. */
+    /**
+     * Whether a drain has stopped the allocation without a replacement, and nobody has requested a replacement since.
+     */
     default boolean isLeftStopped() {
         return isServerTerminal()
                 && transition().migrateDisablePlacement()
@@ -176,7 +178,7 @@ public interface AllocationCursor {
         return false;
     }
 
-    /** Moves to the last live allocation, and returns those on the way. The caller owns the list. */
+    /** Moves to the last live allocation, and returns the live allocations on the way. The caller owns the list. */
     default List<Allocation> liveRecords() {
         List<Allocation> records = new ArrayList<>();
         while (nextLive(position() + 1)) {
@@ -196,7 +198,7 @@ public interface AllocationCursor {
         return records;
     }
 
-    /** What the remaining live allocations that {@code filter} accepts take from a quota. Allocates. */
+    /** The quota usage of the remaining live allocations that {@code filter} accepts. Allocates. */
     default Usage liveUsage(Predicate<AllocationCursor> filter) {
         Usage sum = Usage.NONE;
         while (nextLive(position() + 1)) {

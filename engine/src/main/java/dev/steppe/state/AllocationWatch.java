@@ -72,7 +72,7 @@ public final class AllocationWatch {
         return isInOrder ? positions : null;
     }
 
-    /** Returns whether the page had another mark. */
+    /** Stores the mark of a page, and returns whether the page had another mark. */
     @SuppressWarnings("ReferenceEquality") // Marks have only an identity.
     private boolean replaceMark(int page, Object mark) {
         return page == pageMarks.size() ? pageMarks.add(mark) : pageMarks.set(page, mark) != mark;

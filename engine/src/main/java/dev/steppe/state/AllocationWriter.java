@@ -12,8 +12,8 @@ import dev.steppe.state.table.NodeTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes allocations together with what follows from them: the usage of their nodes and quotas, and the lists of their
- * nodes and jobs. Owned by {@link StateTx}.
+ * Writes allocations together with the data derived from them: the usage of their nodes and quotas, and the lists of
+ * their nodes and jobs. Owned by {@link StateTx}.
  */
 final class AllocationWriter {
     final AllocationPages table = new AllocationPages();
@@ -128,7 +128,7 @@ final class AllocationWriter {
         table.remove(ordinal);
     }
 
-    /** Keeps the node's list of allocations that are shutting down. */
+    /** Updates the node's list of allocations that are shutting down. */
     private void moveShutdown(
             int ordinal, AllocationCursor row, boolean before, boolean after, @Nullable NodeRow node) {
         if (before == after || node == null || !isPlacedOn(row, node)) {
@@ -141,7 +141,7 @@ final class AllocationWriter {
         }
     }
 
-    /** Keeps the node's list for {@link StateReads#withdrawnOn}. */
+    /** Updates the node's list for {@link StateReads#withdrawnOn}. */
     private void moveWithdrawal(int ordinal, AllocationCursor row, boolean before, boolean after) {
         NodeRow node = before == after ? null : tx.node(row.nodeId());
         if (node != null && isPlacedOn(row, node)) {
@@ -153,7 +153,10 @@ final class AllocationWriter {
         return row.isTerminal() && !row.status().client().isTerminal() && !row.isShuttingDown();
     }
 
-    /** A node that was removed and registered again after the placement is another node. */
+    /**
+     * Whether the allocation was placed on this node. A node that was removed and registered again after the placement
+     * counts as another node.
+     */
     private static boolean isPlacedOn(AllocationCursor row, NodeRow node) {
         return node.createIndex() <= row.createIndex();
     }

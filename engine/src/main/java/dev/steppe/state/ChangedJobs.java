@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The jobs that a batch changed. They are ordered by the first reader, so that apply does not sort. Any thread. */
 final class ChangedJobs {
-    /** In the order of their changes, with duplicates. */
+    /** The keys of the jobs in the order of their changes, with duplicates. */
     private final List<JobKey> changes;
 
     private final boolean hasPeriodic;
@@ -23,7 +23,7 @@ final class ChangedJobs {
         return hasPeriodic;
     }
 
-    /** At least the number of jobs. */
+    /** The number of changes, which is at least the number of jobs. */
     int changeCount() {
         return changes.size();
     }

@@ -36,12 +36,12 @@ public final class DisplacedRows {
                 + overwrittenAllocations.size();
     }
 
-    /** A later entry of the batch may have submitted such a job again. */
+    /** The removed jobs. A later entry of the batch may have submitted such a job again. */
     public List<JobKey> removedJobs() {
         return Collections.unmodifiableList(removedJobs);
     }
 
-    /** A later entry of the batch may have registered such a node again. */
+    /** The ids of the removed nodes. A later entry of the batch may have registered such a node again. */
     public List<String> removedNodes() {
         return Collections.unmodifiableList(removedNodes);
     }

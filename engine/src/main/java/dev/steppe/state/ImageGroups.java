@@ -14,9 +14,9 @@ import java.util.Map;
 
 /**
  * Writes equal groups of an image's jobs once, so that the children of one parent take no more room in an image than on
- * the heap. A version begins with a number. After 0 it has its own groups, which get the next number from 1 on; after
- * any other number it has none, and refers to the groups of that number. Numbering begins again after
- * {@value #NUMBERS_MAX} groups, which bounds the memory of both sides. Equal states have equal bytes.
+ * the heap. A version begins with a number. If that is 0, the version has its own groups, which get the next number
+ * from 1 on; otherwise it has no groups of its own, and refers to the groups of that number. Numbering begins again
+ * after {@value #NUMBERS_MAX} groups, which bounds the memory of both sides. Equal states have equal bytes.
  */
 final class ImageGroups {
     static final int NUMBERS_MAX = 1 << 14;

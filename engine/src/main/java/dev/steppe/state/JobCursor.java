@@ -27,12 +27,15 @@ public final class JobCursor {
         row = new JobRow(rows);
     }
 
-    /** Every job that has a row, also one that is only staged, or purged and not yet collected. */
+    /** A cursor over every job that has a row, including jobs that are only staged, or purged and not yet collected. */
     public static JobCursor ofAll(StateReads state) {
         return new JobCursor(state.jobRows(), null);
     }
 
-    /** The children of {@code parent}, and jobs that once were: the caller must check the lineage. */
+    /**
+     * A cursor over the children of {@code parent}. It may include former children, so the caller must check the
+     * lineage.
+     */
     public static JobCursor ofFamily(StateReads state, JobKey parent) {
         return new JobCursor(state.jobRows(), state.childRows().ordinalsOf(parent));
     }

@@ -101,12 +101,12 @@ public final class Journal {
         return jobs.ordered();
     }
 
-    /** Whether there is such a job; sorts nothing. */
+    /** Whether {@link #jobs()} is not empty; sorts nothing. */
     public boolean hasJobs() {
         return jobs.changeCount() > 0;
     }
 
-    /** False only if none of these jobs is or was periodic; looks up nothing. */
+    /** False only if no changed job is or was periodic; looks up nothing. */
     public boolean hasPeriodicJobs() {
         return jobs.hasPeriodic();
     }
@@ -116,12 +116,15 @@ public final class Journal {
         return new OnDemand<>(AllocationCursor::id);
     }
 
-    /** The same allocations as they are in the view of this journal; the list creates a record whenever it is read. */
+    /**
+     * The placed or changed allocations as they are in the view of this journal; the list creates a record whenever it
+     * is read.
+     */
     public List<Allocation> allocationRows() {
         return new OnDemand<>(AllocationCursor::record);
     }
 
-    /** The same without records. */
+    /** A cursor over the placed or changed allocations, which creates no records. */
     public AllocationCursor allocationCursor() {
         return storedAllocations();
     }

@@ -10,12 +10,12 @@ import java.util.Map;
  * more memory than the one that was saved. Owned by the image reader.
  */
 final class LoadedJobTemplates {
-    /** A region of unique jobs must not keep a second record for each while it loads. */
+    /** Bounds the cache, so that a region of unique jobs does not keep a second record for each job while it loads. */
     private static final int TEMPLATES_MAX = 1 << 14;
 
     private static final JobKey ANY_KEY = JobKey.of("template");
 
-    /** The first job of each template, by the job without its own fields. Look-up only, never iterated. */
+    /** The first job of each template, keyed by the job without its own fields. Look-up only, never iterated. */
     private final Map<Job, Job> firstJobs = new HashMap<>();
 
     /** A job equal to {@code job}, which shares all that it can with the first job of its template. */

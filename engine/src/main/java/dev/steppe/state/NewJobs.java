@@ -32,7 +32,10 @@ public final class NewJobs {
         return tx.jobs.find(key) == null;
     }
 
-    /** Stores version 0 of an {@linkplain #isUnknown unknown} job and its evaluation, in the entry of that id. */
+    /**
+     * Stores version 0 of an {@linkplain #isUnknown unknown} job and its evaluation, in the entry that {@code evalId}
+     * belongs to.
+     */
     public void create(Job spec, long specHash, long submitTimeMs, long evalId, Evaluation.Trigger trigger) {
         int ordinal = tx.evaluations.appendPending(evalId, spec, trigger);
         tx.jobs.createFirst(spec, specHash, submitTimeMs, Evaluation.indexOf(evalId), ordinal);

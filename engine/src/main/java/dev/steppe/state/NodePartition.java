@@ -25,7 +25,7 @@ public final class NodePartition {
     /** No node, or no part. */
     public static final int NONE = -1;
 
-    private static final int EMPTY_PARTS_MIN = 64; // that are kept
+    private static final int EMPTY_PARTS_MIN = 64; // so many empty parts are always kept
 
     private final List<Function<Node, @Nullable String>> targets;
     private final boolean isOfClass;
@@ -42,13 +42,13 @@ public final class NodePartition {
     private long nodeHash;
     private @Nullable NodeChanges shown;
 
-    /** {@code isOfClass}: whether all nodes of one computed class have the same values. */
+    /** Creates a partition; {@code isOfClass} is whether all nodes of one computed class have the same values. */
     NodePartition(List<Function<Node, @Nullable String>> targets, boolean isOfClass) {
         this.targets = targets;
         this.isOfClass = isOfClass;
     }
 
-    /** Answers for the nodes of this view from now on. */
+    /** Updates the partition to the nodes of this view. */
     void show(StateView view) {
         NodeChanges before = shown;
         shown = view.nodes().changes();
@@ -154,7 +154,7 @@ public final class NodePartition {
         return targets.size();
     }
 
-    /** All parts are below this number. */
+    /** The number of parts; all part numbers are below it. */
     public int partCount() {
         return byValues.size();
     }

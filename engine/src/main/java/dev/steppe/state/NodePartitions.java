@@ -7,14 +7,17 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a {@link NodePartition} for each of the lists of targets that jobs named last. One owner. */
+/** Keeps a {@link NodePartition} for each of the lists of targets that jobs named most recently. Used by one thread. */
 public final class NodePartitions {
     private static final int KEPT_MAX = 32;
 
     private final Function<String, Function<Node, @Nullable String>> reader;
     private final Map<List<String>, NodePartition> byTargets = new LinkedHashMap<>(KEPT_MAX, 0.75f, true);
 
-    /** {@code reader} parses a target; its result yields null on nodes where the target does not resolve. */
+    /**
+     * Creates an empty cache. {@code reader} parses a target; its result yields null on nodes where the target does not
+     * resolve.
+     */
     public NodePartitions(Function<String, Function<Node, @Nullable String>> reader) {
         this.reader = reader;
     }
@@ -34,7 +37,7 @@ public final class NodePartitions {
         return partition;
     }
 
-    /** See {@code engine/docs/operate/nodes.md}, Computed class. */
+    /** Whether the target is part of the computed class ({@code engine/docs/operate/nodes.md}, Computed class). */
     private static boolean isOfClass(String target) {
         boolean isListed = target.startsWith("${attr.") || target.startsWith("${meta.");
         boolean isUnique = target.startsWith("${attr.unique.") || target.startsWith("${meta.unique.");

@@ -27,10 +27,10 @@ public final class PackedAllocations {
     public interface Sink {
         void number(long value);
 
-        /** Returns false for null, and if the sink is known to retain {@code value} already. */
+        /** Receives a reference. Returns false for null, and if the sink is known to retain {@code value} already. */
         boolean reference(@Nullable Object value);
 
-        /** The last reference retains about so many bytes. */
+        /** Notes that the last reference retains about this many bytes. */
         void charge(long heapBytes);
     }
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which quota each namespace has, and what the live allocations under each quota use. Derived from the rows, and no
- * part of snapshots or the hash. Immutable in a view; that of the transaction follows its writes.
+ * part of snapshots or the hash. Immutable in a view; the transaction's instance follows its writes.
  */
 public final class QuotaAccounts {
     /** A key-value with this prefix and the name of a namespace holds the name of its quota, as text. */
@@ -31,7 +31,7 @@ public final class QuotaAccounts {
         return quotas.get(namespace);
     }
 
-    /** What the namespaces of the quota use together. */
+    /** The total usage of the namespaces that have the quota. */
     Usage usageOf(String quota) {
         return usages.getOrDefault(quota, Usage.NONE);
     }

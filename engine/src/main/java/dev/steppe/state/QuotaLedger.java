@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the {@link QuotaAccounts} of a transaction. A region without quotas counts nothing. When its first namespace
- * gets one, all live allocations are read once. From then on the usage of every namespace follows each change, so a
+ * gets a quota, all live allocations are read once. From then on the usage of every namespace follows each change, so a
  * namespace gets or loses a quota without another reading. Owned by {@link StateTx}.
  */
 final class QuotaLedger {
@@ -18,7 +18,7 @@ final class QuotaLedger {
     private @Nullable QuotaAccounts accounts; // null = to be summed anew from the namespaces
     private boolean isPublished;
 
-    /** A key-value was written or removed. */
+    /** Notes that a key-value was written or removed. */
     void onKey(String key) {
         if (key.startsWith(QuotaAccounts.ASSIGNMENT_PREFIX)) {
             accounts = null;
@@ -30,7 +30,7 @@ final class QuotaLedger {
         return byNamespace != null;
     }
 
-    /** An allocation was written; {@code wasLive} is false if it is new. */
+    /** Counts an allocation that was written; {@code wasLive} is false if it is new. */
     void onAllocation(boolean wasLive, AllocationCursor now) {
         if (byNamespace == null || wasLive != now.isTerminal()) {
             return;

@@ -29,11 +29,11 @@ enum RecordKind {
     NODE(6),
     /** Key, number of versions, whether a version is staged, and the latest launch. */
     JOB(7),
-    /** From format 5 on, it begins with a reference to {@link ImageGroups}. */
+    /** A job version. From format 5 on, it begins with a reference to {@link ImageGroups}. */
     VERSION(8),
-    /** From format 3 on with the staged versions that it covers. */
+    /** A staged version. From format 3 on, it includes the staged versions that it covers. */
     STAGED(9),
-    /** Refers to its job and node by their position in the image. */
+    /** An allocation. Refers to its job and node by their position in the image. */
     ALLOCATION(10),
     /** The id of an allocation, and its row in the column of task states; from format 6 on. */
     TASK_STATES(18),
@@ -41,13 +41,13 @@ enum RecordKind {
     ALLOCATION_FIELDS(19),
     EVALUATION(11),
     DEPLOYMENT(12),
-    /** From format 3 on. */
+    /** A row of the key-value table; from format 3 on. */
     KEY_VALUE(14),
-    /** From format 4 on. */
+    /** An epoch of the timeline; from format 4 on. */
     EPOCH(15),
     /** A run of marks of the timeline; from format 4 on. */
     MARKS(16),
-    /** Only in a state that was restored from an operator's snapshot; from format 4 on. */
+    /** The {@code LogShift}, which only a state that was restored from an operator's snapshot has; from format 4 on. */
     SHIFT(17),
     END(13);
 
@@ -60,7 +60,7 @@ enum RecordKind {
     /** The format before tagged fields; for states with a column of task states. */
     static final int FORMAT_WITHOUT_FIELDS = 6;
 
-    /** The format before that column; for states from level 3 on. */
+    /** The format before the column of task states; for states from level 3 on. */
     static final int FORMAT_WITHOUT_TASK_STATES = 5;
 
     /** The format in which every version has its groups; for states with a timeline. */

@@ -39,7 +39,7 @@ final class RowWriter {
     private int lengthBytes;
     private boolean hasDrains;
     private boolean hasCovered;
-    /** Null in a format without shared groups. */
+    /** The writer of shared groups; null in a format without them. */
     private ImageGroups.@Nullable Writer groups;
 
     /** @param content the state that is written */

@@ -6,7 +6,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Which counts a version of a job of several regions has when it starts in this region. */
+/** Determines the group counts that a version of a multi-region job has when it starts in this region. */
 public final class ScaledCounts {
     private ScaledCounts() {}
 

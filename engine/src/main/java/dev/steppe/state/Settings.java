@@ -84,7 +84,7 @@ final class Settings {
         return operatorHashSum + internalHashSum;
     }
 
-    /** The part of the configuration, the pools and the volumes. */
+    /** The part of the hash sum that comes from the configuration, the pools and the volumes. */
     long operatorHashSum() {
         return operatorHashSum;
     }
@@ -146,7 +146,10 @@ final class Settings {
         }
     }
 
-    /** Hashes only the claims that were removed and appended, if the others keep their order. */
+    /**
+     * The change of the hash sum from {@code before} to the volume's claims. Hashes only the claims that were removed
+     * and appended, if the others keep their order.
+     */
     private static long changeOfClaims(List<Volume.Claim> before, Volume volume) {
         List<Volume.Claim> claims = volume.claims();
         long change = 0;
@@ -183,12 +186,14 @@ final class Settings {
                 .value();
     }
 
-    /** 0 at level 0, so that the hash of such a state is the one that it had before levels existed. */
+    /**
+     * The hash of a level. It is 0 at level 0, so that such a state keeps the hash that it had before levels existed.
+     */
     static long hashOfLevel(int level) {
         return level == 0 ? 0 : new CanonicalHash("level").number(level).value();
     }
 
-    /** 0 in a state that was never restored. */
+    /** The hash of a shift; 0 in a state that was never restored. */
     static long hashOf(LogShift row) {
         return row.equals(LogShift.NONE)
                 ? 0
@@ -201,7 +206,7 @@ final class Settings {
                         .value();
     }
 
-    /** 0 if the row is empty. */
+    /** The hash of the row; 0 if the row is empty. */
     static long hashOf(Past row) {
         if (row.equals(Past.NONE)) {
             return 0;
@@ -240,7 +245,7 @@ final class Settings {
                 .value();
     }
 
-    /** Without the claims. */
+    /** The hash of a volume without its claims. */
     private static CanonicalHash hashOfFields(Volume row) {
         CanonicalHash hash = new CanonicalHash("volume")
                 .text(row.namespace())

@@ -168,7 +168,7 @@ public final class StateContent {
         return view.allocationAt(ordinal);
     }
 
-    /** The same as a cursor, which is at that allocation and has no other. */
+    /** A cursor that is positioned at allocation {@code ordinal} and has no other row. */
     public AllocationCursor allocationCursorAt(int ordinal) {
         return view.cursorAt(ordinal);
     }
@@ -188,7 +188,7 @@ public final class StateContent {
         return view.evaluationAt(ordinal).record();
     }
 
-    /** The same without a record, for scans. */
+    /** Evaluation {@code ordinal} without a record, for scans. */
     public EvaluationView evaluationViewAt(int ordinal) {
         return new StoredEvaluation(view.evaluations(), ordinal);
     }

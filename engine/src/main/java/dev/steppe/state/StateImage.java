@@ -36,7 +36,7 @@ public final class StateImage implements SnapshotImage {
     private int nextOrdinal;
     private boolean isEnded;
 
-    /** O(1): buffers are allocated with the first piece, by the thread that writes. */
+    /** Creates the image in O(1): buffers are allocated with the first piece, by the thread that writes. */
     public StateImage(StateView view) {
         this.view = view;
         content = view.content();

@@ -50,7 +50,7 @@ public final class StateImageReader {
     private record OpenJob(
             JobKey key, int versionCount, boolean isStaged, long lastLaunchMs, List<JobVersion> versions) {}
 
-    /** Reads nothing yet. */
+    /** Creates a reader, and reads nothing yet. */
     public StateImageReader(SnapshotSource source) {
         this.source = source;
     }
@@ -64,12 +64,15 @@ public final class StateImageReader {
         return Objects.requireNonNull(readAtMost(Long.MAX_VALUE));
     }
 
-    /** The same, but returns null as soon as the {@linkplain StateView#sizeBytes size} exceeds {@code sizeMaxBytes}. */
+    /**
+     * Reads the image like {@link #read}, but returns null as soon as the {@linkplain StateView#sizeBytes size} exceeds
+     * {@code sizeMaxBytes}.
+     */
     public @Nullable StateLoader readAtMost(long sizeMaxBytes) throws OperatingFault {
         RecordKind last = RecordKind.HEAD;
         while (last != RecordKind.END) {
             last = readRecord(last);
-            // Not for each record: the size flushes the rows that a job collects.
+            // The size is not checked after each allocation, because that flushes the rows that a job collects.
             if ((last != RecordKind.ALLOCATION || seen[last.code] % SIZE_EVERY_ROWS == 0)
                     && loader.tx().sizeBytes() > sizeMaxBytes) {
                 return null;
@@ -99,7 +102,7 @@ public final class StateImageReader {
         };
     }
 
-    /** Last entry contained. */
+    /** The index of the last entry that the image contains. */
     public long index() {
         return index;
     }

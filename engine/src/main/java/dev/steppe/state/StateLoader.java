@@ -38,7 +38,7 @@ public final class StateLoader {
     private Timeline timeline = Timeline.NONE;
     private @Nullable TableIndexes tableIndexes;
 
-    /** The same state with ordinals without gaps, as after a restore from a snapshot. Costs O(rows). */
+    /** A copy of the state with ordinals without gaps, as after a restore from a snapshot. Costs O(rows). */
     static StateLoader of(StateView view) {
         StateContent from = view.content();
         StateLoader loader = ofSettingsAndNodes(view);
@@ -209,12 +209,15 @@ public final class StateLoader {
         tx.refillKeyValuesIndex(index);
     }
 
-    /** Not called for a format without them. */
+    /** Sets the table indexes; not called for a format without them. */
     void putTableIndexes(TableIndexes loaded) {
         tableIndexes = loaded;
     }
 
-    /** Of a state that ends at entry {@code index}. */
+    /**
+     * The table indexes of a state that ends at entry {@code index}. If none were loaded, every table counts as changed
+     * by that entry.
+     */
     TableIndexes tableIndexes(long index) {
         return tableIndexes == null ? TableIndexes.allAt(index) : tableIndexes;
     }

@@ -88,7 +88,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     abstract QuotaAccounts quotaAccounts();
 
-    /** Determines which {@linkplain ApplyRule rules} apply follows; 0 = those of level 0. */
+    /** The apply level, which determines the {@linkplain ApplyRule rules} that apply follows. */
     public final int level() {
         return settings().level();
     }
@@ -187,7 +187,8 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     }
 
     /**
-     * The same for the current allocation of a cursor of any view; needs no search if that view is close to this one.
+     * The task states of the current allocation of a cursor, which may be of any view. Needs no search if that view is
+     * close to this view.
      */
     @Internal
     public final @Nullable TaskStatesRow taskStatesOf(AllocationCursor row) {
@@ -203,7 +204,10 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return taskStateCount() > 0 || taskStateKeyCount() > 0;
     }
 
-    /** Visits the allocations that have {@link #taskStates}; those of earlier levels last, and they may be gone. */
+    /**
+     * Visits the allocations that have {@link #taskStates}; those whose states an earlier level stored come last, and
+     * may no longer exist.
+     */
     public final void forEachWithTaskStates(Consumer<AllocationId> visitor) {
         forEachInTaskStateColumn((id, row) -> visitor.accept(id));
         for (KeyValue json : keyValues(TaskStateKeys.PREFIX, "", taskStateKeyCount())) {
@@ -248,7 +252,10 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return allocationFields(id).get(AllocationFields.FAILING);
     }
 
-    /** False only if no allocation {@link #isFailing}. It spares the reports of most regions the id of a row. */
+    /**
+     * False only if no allocation {@link #isFailing}. In most regions, this saves reports from creating the id of a
+     * row.
+     */
     @Internal
     public final boolean hasAllocationFields() {
         return allocationFieldCount() > 0;
@@ -318,7 +325,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 && liveAllocationsOn(nodeOrdinal).equals(Arrays.asList(rows));
     }
 
-    /** An object that is another one as soon as the node has other live allocations, or the state was loaded. */
+    /** A token whose identity changes as soon as the node's set of live allocations changes, or the state is loaded. */
     public final Object liveMarkOn(int nodeOrdinal) {
         return liveOn(nodeOrdinal);
     }
@@ -378,7 +385,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         }
     }
 
-    /** The allocations that are shutting down on the node, if they keep what they hold. */
+    /** The allocations that are shutting down on the node, if they keep their resources at this level. */
     private OrdinalRun holdersOn(int nodeOrdinal) {
         OrdinalRun run = nodeRows().pageOf(nodeOrdinal).shuttingDown(Page.placeOf(nodeOrdinal));
         return run.rowCount() == 0 || follows(ApplyRule.HELD_UNTIL_ENDED) ? run : OrdinalRun.EMPTY;
@@ -473,7 +480,10 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         forEachJob(spec -> true, visitor);
     }
 
-    /** The same for the jobs whose specification {@code isWanted} accepts; the others cost no record and no sorting. */
+    /**
+     * Visits the current versions whose specification {@code isWanted} accepts, ordered by key. The other jobs cost no
+     * record and no sorting.
+     */
     public final void forEachJob(Predicate<Job> isWanted, Consumer<JobVersion> visitor) {
         List<JobVersion> rows = new ArrayList<>();
         forEachJobRow(job -> {
@@ -511,7 +521,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return ordinal == Rows.ABSENT ? null : allocationAt(ordinal);
     }
 
-    /** The allocation as a cursor that is at it and has no other; null if there is none. */
+    /** A cursor that is positioned at the allocation and has no other row; null if there is no such allocation. */
     public final @Nullable AllocationCursor cursorAt(AllocationId id) {
         int ordinal = allocations().find(id.term(), id.sequence());
         return ordinal == Rows.ABSENT ? null : cursorAt(ordinal);
@@ -580,7 +590,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 : null;
     }
 
-    /** The number of the job's allocations that {@code filter} accepts; it must not move the cursor. */
+    /** The number of the job's allocations that {@code filter} accepts; the filter must not move the cursor. */
     public final int countOfJob(JobKey key, Predicate<AllocationCursor> filter) {
         int count = 0;
         for (AllocationCursor cursor = cursorOfJob(key); cursor.next(); ) {
@@ -674,7 +684,10 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 : job.allocations().rowCount() + job.evaluations().rowCount();
     }
 
-    /** The last entry that changed an allocation, evaluation or deployment of the job; 0 if it has none. No records. */
+    /**
+     * The last entry that changed an allocation, evaluation or deployment of the job; 0 if it has none. Creates no
+     * records.
+     */
     @Internal
     public final long lastRowIndexOf(JobKey key) {
         JobRow job = jobRow(key);
@@ -752,7 +765,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         deployments().forEachOpen(visitor);
     }
 
-    @SuppressWarnings("MixedMutabilityReturnType") // Released callers may sort the rows; no rows must cost no list.
+    @SuppressWarnings("MixedMutabilityReturnType") // Existing callers may sort it; an empty list must not allocate.
     private static <T> List<T> list(OrdinalRun run, IntFunction<T> rowAt) {
         if (run.rowCount() == 0) {
             return List.of();

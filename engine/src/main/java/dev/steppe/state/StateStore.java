@@ -13,13 +13,18 @@ import java.util.function.Predicate;
  * may read the views. Starts empty at index 0.
  */
 public final class StateStore {
-    /** Ordinals are reassigned without gaps at this many, long before a table runs out of its 2^31. */
+    /**
+     * Ordinals are reassigned without gaps once a table has assigned this many, long before it runs out of its 2^31.
+     */
     private static final int ORDINALS_MAX = 1 << 28;
 
     private StateTx tx = new StateTx();
     private Timeline timeline = Timeline.NONE;
     private StateView view;
-    /** Dropping marks costs O(rows) for each hour of log time, of which a play may have thousands. */
+    /**
+     * Whether the timeline is never pruned. Dropping marks costs O(rows) for each hour of log time, and a simulation
+     * may cover thousands of hours.
+     */
     private boolean keepsAllMarks;
 
     /** An empty state at the newest level. */
@@ -49,10 +54,10 @@ public final class StateStore {
     }
 
     /**
-     * A state in which any one thread can play out what may follow {@code view}, and which writes to nothing that the
+     * A state in which any one thread can simulate what may follow {@code view}, and which writes to nothing that the
      * view shares. It has the settings, nodes and key-values, the open evaluations that {@code isKept} accepts, and the
      * jobs that have such an evaluation or an allocation on a node. Its indexes and times are those of the view,
-     * without a shift. The cost follows these rows, and not the ended jobs or the key-values.
+     * without a shift. The cost depends on these rows, and not on the ended jobs or the key-values.
      */
     public static StateStore ofWorkUnderWay(StateView view, Predicate<Evaluation> isKept) {
         StateStore store = ofEmptyLog();
@@ -81,7 +86,7 @@ public final class StateStore {
         timeline = TimelineRecorder.withEntry(timeline, keepsAllMarks ? null : tx, index, logTimeMs);
     }
 
-    /** Later entries are applied with {@code shift}. */
+    /** Sets the shift with which later entries are applied. */
     public void putShift(LogShift shift) {
         tx.writableSettings().put(shift);
     }

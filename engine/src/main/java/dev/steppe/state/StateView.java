@@ -92,13 +92,13 @@ public final class StateView extends StateReads {
         hasMoves = tx.hasMoves();
     }
 
-    /** The part of {@link #sizeBytes} that the optional fields of allocations take, which are mostly messages. */
+    /** The part of {@link #sizeBytes} that the optional fields of allocations occupy, which are mostly messages. */
     @Internal
     public long allocationFieldBytes() {
         return allocationFieldBytes;
     }
 
-    /** Last entry contained; 0 = empty. */
+    /** The index of the last entry that the view contains; 0 = empty. */
     public long index() {
         return index;
     }
@@ -111,7 +111,7 @@ public final class StateView extends StateReads {
         return originChangeCount;
     }
 
-    /** Whether allocations exist that were placed for the job of {@code evaluation} while that was open. */
+    /** Whether allocations exist that were placed for the job of {@code evaluation} while the evaluation was open. */
     public boolean hasAllocationsOf(Evaluation evaluation) {
         long untilIndex = evaluation.status().isTerminal() ? evaluation.modifyIndex() : index();
         return isPlacedBetween(evaluation.job(), evaluation.createIndex(), untilIndex);
@@ -134,7 +134,7 @@ public final class StateView extends StateReads {
         };
     }
 
-    /** The same without records. */
+    /** A cursor over the job's evaluations, which creates no records. */
     public EvaluationCursor evaluationCursorOf(JobKey key) {
         JobRow job = jobRow(key);
         return new EvaluationCursor(evaluations, job == null ? OrdinalRun.EMPTY : job.evaluations());
@@ -240,7 +240,7 @@ public final class StateView extends StateReads {
      * Whether scheduler configuration, node pools and volumes are the same objects as in {@code other}; if not, they
      * may still be equal. O(1).
      */
-    @SuppressWarnings("ReferenceEquality") // Written settings are another object.
+    @SuppressWarnings("ReferenceEquality") // A write replaces the settings object.
     public boolean sharesSettingsWith(StateView other) {
         return settings == other.settings;
     }

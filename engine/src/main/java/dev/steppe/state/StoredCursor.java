@@ -19,7 +19,10 @@ class StoredCursor extends AllocationRow implements AllocationCursor {
         this.ordinals = ordinals;
     }
 
-    /** The ordinal of the current row in {@code others}, or {@link Rows#ABSENT}; quick if they are of a close view. */
+    /**
+     * The ordinal of the current row in {@code others}, or {@link Rows#ABSENT}; fast if those rows are from a nearby
+     * view.
+     */
     final int ordinalIn(Rows<AllocationShape> others) {
         return others.find(high(), low(), position < 0 ? Rows.ABSENT : ordinals.at(position));
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry that last changed each table, removals included; 0 if none did. From level 3 on all servers have the same
- * indexes, and snapshots keep them. In an older snapshot, every table counts as changed by its last entry. No part of
+ * indexes, and snapshots keep them. In an older snapshot, every table counts as changed by its last entry. Not part of
  * the state's hash.
  */
 public final class TableIndexes {
@@ -18,15 +18,15 @@ public final class TableIndexes {
     /** The tables as readers know them. */
     public enum Table {
         JOBS(0),
-        /** With the states of their tasks, and the outcomes of runs. */
+        /** Allocations, with the states of their tasks and the outcomes of runs. */
         ALLOCATIONS(1),
         EVALUATIONS(2),
         DEPLOYMENTS(3),
-        /** Without their usage. */
+        /** Nodes, without their usage. */
         NODES(4),
         /** Scheduler configuration, node pools and volumes. */
         SETTINGS(5),
-        /** Without the states of tasks and the outcomes of runs. */
+        /** Key-values, without the states of tasks and the outcomes of runs. */
         KEY_VALUES(6);
 
         private static final int COUNT = 7;
@@ -43,7 +43,7 @@ public final class TableIndexes {
         this.indexes = indexes;
     }
 
-    /** As if entry {@code index} had changed every table. */
+    /** Indexes as if entry {@code index} had changed every table. */
     public static TableIndexes allAt(long index) {
         long[] indexes = new long[Table.COUNT];
         Arrays.fill(indexes, index);
@@ -103,7 +103,10 @@ public final class TableIndexes {
             onChange(isOfWork ? Table.ALLOCATIONS : Table.KEY_VALUES);
         }
 
-        /** For a table with many writers, all of which keep its hash up to date. */
+        /**
+         * Detects a change by the table's hash. This suits a table with many writers, all of which keep its hash up to
+         * date.
+         */
         void onHash(Table table, long hash) {
             if (hashes[table.code] != hash) {
                 hashes[table.code] = hash;
@@ -111,7 +114,7 @@ public final class TableIndexes {
             }
         }
 
-        /** The changes since the last call are those of entry {@code index}. */
+        /** Attributes the changes since the last call to entry {@code index}. */
         void endEntry(long index) {
             for (; changedBits != 0; changedBits &= changedBits - 1) {
                 indexes[Integer.numberOfTrailingZeros(changedBits)] = index;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class TimelineRecorder {
     /** Marks that no row needs are dropped by the first mark of each hour, which costs O(rows). */
     private static final long PRUNE_EVERY_MS = 3_600_000;
-    /** Fewer marks are not worth it. */
+    /** A timeline with fewer marks is not worth pruning. */
     private static final int PRUNE_MIN_COUNT = 4_096;
 
     private TimelineRecorder() {}

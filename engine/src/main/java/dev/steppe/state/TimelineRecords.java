@@ -13,7 +13,7 @@ import java.util.List;
  * records of one image.
  */
 final class TimelineRecords {
-    /** Marks of one record. */
+    /** The most marks in one record. */
     private static final int RUN_MAX = 4_096;
 
     private final List<Epoch> epochs = new ArrayList<>();
@@ -27,7 +27,7 @@ final class TimelineRecords {
         out.var(epoch.firstIndex()).var(epoch.logTimeMs()).i64(epoch.originMs()).i64(epoch.salt());
     }
 
-    /** The number of marks, then each as its difference from the mark before it in the run. */
+    /** Writes the number of marks, then each mark as its difference from the mark before it in the run. */
     static void putRun(Timeline timeline, int run, WireWriter out) {
         int end = Math.min(timeline.markCount(), (run + 1) * RUN_MAX);
         out.var(end - run * RUN_MAX);

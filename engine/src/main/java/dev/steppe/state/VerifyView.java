@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  * Look-ups of unknown ids return null.
  */
 public interface VerifyView {
-    /** What the keys of jobs that are held, or await others, begin with. */
+    /** The prefix of the keys of jobs that are held or await other jobs. */
     @Internal
     String GATE_PREFIX = "job-gate/";
 
-    /** What the keys begin with that list the moves of a job which are under way. */
+    /** The prefix of the keys that list a job's moves in progress. */
     @Internal
     String MOVING_PREFIX = "moving/";
 
-    /** Begins the keys of the outcomes of runs. */
+    /** The prefix of the keys of the outcomes of runs. */
     String OUTCOME_PREFIX = "job-outcome/";
 
     /** The evaluation, or null. */
@@ -98,7 +98,7 @@ public interface VerifyView {
         return AllocationCursor.of(allocationsOfJob(key));
     }
 
-    /** The number of those allocations. */
+    /** The number of allocations in {@link #allocationsOfJob}. */
     default int allocationCountOf(JobKey key) {
         return allocationsOfJob(key).size();
     }
@@ -185,10 +185,10 @@ public interface VerifyView {
     /** Capacity less the resources of live allocations, MHz; negative if the capacity was reduced below them. */
     int freeCpuMhz(int nodeOrdinal);
 
-    /** The same for memory, MiB. */
+    /** Memory capacity less the memory of live allocations, MiB; may be negative like {@link #freeCpuMhz}. */
     int freeMemoryMb(int nodeOrdinal);
 
-    /** The same for disk, MiB. */
+    /** Disk capacity less the disk of live allocations, MiB; may be negative like {@link #freeCpuMhz}. */
     int freeDiskMb(int nodeOrdinal);
 
     /** False only if no node limits the number of its allocations. */
@@ -208,19 +208,19 @@ public interface VerifyView {
         return NamedAmounts.NONE;
     }
 
-    /** What allocations hold of the region's limits. */
+    /** The amounts of the region's limits that allocations hold. */
     @Internal
     default NamedAmounts limitUsage() {
         return NamedAmounts.NONE;
     }
 
-    /** Whether a key begins with {@link #GATE_PREFIX}; spares most regions a look-up for each plan. */
+    /** Whether a key begins with {@link #GATE_PREFIX}; in most regions this saves a look-up for each plan. */
     @Internal
     default boolean hasGates() {
         return false;
     }
 
-    /** The same for {@link #MOVING_PREFIX}. */
+    /** Whether a key begins with {@link #MOVING_PREFIX}. */
     @Internal
     default boolean hasMoves() {
         return false;

@@ -60,7 +60,7 @@ public final class Cells {
         return (mask & 1 << cell) == 0 ? 0 : cells[cell];
     }
 
-    /** Takes the cells with a bit in {@code stored} from {@code source}; all others become 0, and the texts null. */
+    /** Loads the cells with a bit in {@code stored} from {@code source}; all others become 0, and the texts null. */
     void load(int stored, int[] source, int offset) {
         int present = 0;
         int from = offset;

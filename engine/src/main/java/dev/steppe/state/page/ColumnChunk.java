@@ -54,7 +54,10 @@ final class ColumnChunk {
         return wider;
     }
 
-    /** Texts are stored column after column, so further columns follow at the end. */
+    /**
+     * A copy of the texts with room for more columns. Texts are stored column after column, so further columns follow
+     * at the end.
+     */
     private @Nullable String[] textsWith(int widerCount) {
         @Nullable String[] wider = new String[ROWS * widerCount];
         System.arraycopy(texts, 0, wider, 0, texts.length);

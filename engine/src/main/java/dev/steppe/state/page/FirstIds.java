@@ -19,7 +19,7 @@ final class FirstIds {
         this.pageCount = pageCount;
     }
 
-    /** These ids and that of the next page. Amortised O(1). */
+    /** These ids plus the first id of the next page. Amortised O(1). */
     FirstIds with(long high, long low) {
         int end = 2 * pageCount;
         long[] capacity = end < ids.length ? ids : Arrays.copyOf(ids, Math.max(4, 2 * end));

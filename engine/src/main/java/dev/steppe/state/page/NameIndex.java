@@ -71,17 +71,17 @@ public final class NameIndex<K> {
         if (entry == null || entry.hash != hash) {
             return ABSENT;
         }
-        // Mostly the same object: then its strings, which are rarely in a cache, need not be read.
+        // The name is mostly the same object, and then its strings, which are rarely in a cache, need not be read.
         return entry.name == name || entry.name.equals(name) ? entry.ordinal : ABSENT;
     }
 
-    /** The same index with {@code name} mapped to {@code ordinal}. */
+    /** A copy of the index with {@code name} mapped to {@code ordinal}. */
     public NameIndex<K> with(K name, int ordinal) {
         Entry entry = new Entry(name, spread(name.hashCode()), ordinal);
         return new NameIndex<>(with(root, entry, 0));
     }
 
-    /** The same index without {@code name}; this object if it is absent. */
+    /** A copy of the index without {@code name}; this object if the name is absent. */
     public NameIndex<K> without(K name) {
         if (get(name) == ABSENT) {
             return this;

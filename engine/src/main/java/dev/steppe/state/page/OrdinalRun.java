@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class OrdinalRun {
     public static final OrdinalRun EMPTY = range(0, 0);
 
-    /** Null if the numbers are consecutive. */
+    /** The row numbers; null if they are consecutive. */
     private final int @Nullable [] ordinals;
 
     /** The first of consecutive numbers. */
@@ -71,7 +71,7 @@ public final class OrdinalRun {
         return place < rowCount && at(place) == ordinal ? place : Rows.ABSENT;
     }
 
-    /** Whether it has that row. O(log n). */
+    /** Whether the run has that row. O(log n). */
     public boolean contains(int ordinal) {
         return placeOf(ordinal) != Rows.ABSENT;
     }
@@ -106,7 +106,7 @@ public final class OrdinalRun {
         return of(more);
     }
 
-    /** Another object with the same rows. Only it may be appended to from now on. */
+    /** Another object with the same rows. Only the new object may be appended to from now on. */
     public OrdinalRun renewed() {
         return new OrdinalRun(ordinals, first, rowCount);
     }

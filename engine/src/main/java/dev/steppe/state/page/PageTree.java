@@ -64,7 +64,7 @@ public final class PageTree<P extends Page<P>> {
                 && directories[directoryIndex] == published.directories[directoryIndex];
     }
 
-    /** The same tree without the existing page {@code pageIndex}; a directory is removed with its last page. */
+    /** A tree without the existing page {@code pageIndex}; a directory is removed with its last page. */
     PageTree<P> without(int pageIndex, PageTree<P> published) {
         return pageIndex == pageCount - 1
                 ? new PageTree<>(directories, pageCount, null)
@@ -72,8 +72,8 @@ public final class PageTree<P extends Page<P>> {
     }
 
     /**
-     * The same tree with {@code page} as page {@code pageIndex}; pages that it skips count as dropped. Replaces this
-     * tree: only {@code published}, the tree with which the batch began, is certain to stay as it is.
+     * A tree with {@code page} as page {@code pageIndex}; pages that it skips count as dropped. Replaces this tree:
+     * only {@code published}, the tree with which the batch began, is certain to stay as it is.
      */
     PageTree<P> with(int pageIndex, P page, PageTree<P> published) {
         if (pageIndex < pageCount - 1) {

@@ -22,7 +22,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
     /** One bit for each place with a row. */
     final long[] taken;
 
-    /** By chunk and slot. A chunk is created with its first row. */
+    /** The columns, by chunk and slot. A chunk is created with its first row. */
     private ColumnChunk[] columns;
 
     private @Nullable Object[][] rows;
@@ -30,10 +30,10 @@ final class RowPage<T> extends Page<RowPage<T>> {
     /** One bit for each place with a slot; null unless the page is packed. Never changes, so copies share it. */
     private long @Nullable [] slotted;
 
-    /** Slots that were ever written. */
+    /** The number of slots that were ever written. */
     private int usedCount;
 
-    /** Slots that older copies may read. Those behind them are written in place, even in shared arrays. */
+    /** The number of slots that older copies may read. Later slots are written in place, even in shared arrays. */
     private final int sharedCount;
 
     /** One bit for each chunk that no other copy has. */
@@ -82,7 +82,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
     }
 
     /** The row in a slot that has one. */
-    @SuppressWarnings("unchecked") // only put() brings rows, and it accepts only rows of type T
+    @SuppressWarnings("unchecked") // only put() stores rows, and it accepts only rows of type T
     @Nullable
     T rowIn(int slot) {
         return (T) rows[slot >> CHUNK_SHIFT][slot & (CHUNK_ROWS - 1)];

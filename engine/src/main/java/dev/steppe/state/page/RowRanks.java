@@ -3,10 +3,10 @@ package dev.steppe.state.page;
 /** Number of rows before each row of a table: its ordinal if none had ever been removed. Immutable. */
 public final class RowRanks {
     private final Rows<?> rows;
-    /** By position in the list of pages: number of rows in the pages before. */
+    /** For each position in the list of pages, the number of rows in the earlier pages. */
     private final int[] before;
 
-    /** For {@code rows} of a completed batch. Costs O(pages). */
+    /** Computes the ranks for {@code rows} of a completed batch. Costs O(pages). */
     public RowRanks(Rows<?> rows) {
         this.rows = rows;
         before = new int[rows.pages().rowCount()];

@@ -23,7 +23,7 @@ public final class RowTable<T> {
     private int ordinalCount;
     private int rowCount;
 
-    /** Null after a write, until they are read. */
+    /** The current rows; null after a write, until they are read again. */
     private @Nullable Rows<T> rows;
 
     private long[] sharedHigh = {};
@@ -61,7 +61,7 @@ public final class RowTable<T> {
         return ordinal;
     }
 
-    /** The same for a row with columns. */
+    /** Adds a row with columns; the id must be above all previous ids. Returns its ordinal. */
     public int append(long high, long low, T row, Cells cells, boolean isOpen) {
         int ordinal = ordinalCount;
         if (ordinal > 0 && Rows.compare(lastHigh, lastLow, high, low) >= 0) {
@@ -79,7 +79,7 @@ public final class RowTable<T> {
         return ordinal;
     }
 
-    /** The high part of ids changes rarely, with the term, so pages share that column. */
+    /** Begins a page. The high part of ids changes rarely, with the term, so pages share that column. */
     private void beginPage(int ordinal, long high, long low) {
         if (ordinal > 0) {
             settle(Page.pageOf(ordinal - 1));
@@ -101,7 +101,7 @@ public final class RowTable<T> {
         hashSum += hash - hashBefore;
     }
 
-    /** The same for a row with columns. */
+    /** Replaces the row at {@code ordinal} and its columns; the id stays. */
     public void replace(int ordinal, T row, Cells cells, boolean isOpen) {
         if (!rows().has(ordinal)) {
             throw Invariant.broken("no row to replace: ordinal, rows", ordinal, ordinalCount);

@@ -98,7 +98,7 @@ public final class Rows<T> {
         return ABSENT;
     }
 
-    /** An object that is another one as soon as a row in the page of {@code ordinal}, which must exist, is written. */
+    /** A token whose identity changes as soon as a row is written in the page of {@code ordinal}, which must exist. */
     public Object pageMarkAt(int ordinal) {
         return tree.page(Page.pageOf(ordinal)).mark();
     }
@@ -166,7 +166,10 @@ public final class Rows<T> {
         return place == ABSENT ? ABSENT : (pageIndex << Page.SHIFT) + place;
     }
 
-    /** The same without a search if the id is at {@code likelyOrdinal}, which may be any number. */
+    /**
+     * Ordinal of the id, or {@link #ABSENT}. Needs no search if the id is at {@code likelyOrdinal}, which may be any
+     * number.
+     */
     public int find(long high, long low, int likelyOrdinal) {
         RowPage<T> page = pageWith(likelyOrdinal);
         int slot = page == null ? -1 : page.slotOf(Page.placeOf(likelyOrdinal));
@@ -217,7 +220,7 @@ public final class Rows<T> {
         forEachOpenOrdinal(ordinal -> visitor.accept(at(ordinal)));
     }
 
-    /** The same for their ordinals. */
+    /** Visits the ordinal of every open row, in order of ids. */
     public void forEachOpenOrdinal(IntConsumer visitor) {
         for (int i = 0; i < pages.rowCount(); i++) {
             int firstOrdinal = pages.at(i) << Page.SHIFT;

@@ -86,7 +86,7 @@ public final class SparseColumn<T> {
             return new ValuePage<>(newBatch, this);
         }
 
-        @SuppressWarnings("unchecked") // only put() brings values, and it accepts only those of type T
+        @SuppressWarnings("unchecked") // only put() stores values, and it accepts only values of type T
         private @Nullable T at(int place) {
             return (T) chunks[place >> CHUNK_SHIFT][place & (CHUNK_ROWS - 1)];
         }

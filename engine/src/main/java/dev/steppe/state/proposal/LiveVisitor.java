@@ -7,6 +7,6 @@ import dev.steppe.model.placement.Allocation;
 @FunctionalInterface
 public interface LiveVisitor {
 
-    /** One more ({@code change} 1) or one fewer (-1) allocation of the group would be live on the node. */
+    /** Reports that one more ({@code change} 1) or one fewer (-1) allocation of the group would be live on the node. */
     void visit(String group, Allocation.Origin origin, NodeRow node, int change);
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A placement becomes an {@code Allocation} only for a {@code Scorer}, preemption or volumes.
  */
 public final class PlanPlacements {
-    /** In place of an ordinal: the node was removed after the placement. */
+    /** Replaces the ordinal of a node that was removed after the placement. */
     public static final int NO_NODE = -1;
 
     private final PlaceColumns.Builder columns;
@@ -29,7 +29,7 @@ public final class PlanPlacements {
     private int count;
     private long nodeHash; // of the views in which the ordinals are valid
 
-    /** What many placements have in common. */
+    /** The fields that many placements have in common. */
     public record Kind(JobKey job, String group, Allocation.Origin origin, Resources resources) {}
 
     /** Empty columns for a plan of {@code jobVersion} on {@code view}; they grow beyond {@code expectedCount}. */
@@ -104,7 +104,9 @@ public final class PlanPlacements {
         return places().held(row);
     }
 
-    /** Makes the ordinals those of {@code view}. Costs nothing unless a node was added, changed or removed. */
+    /**
+     * Updates the node ordinals to those of {@code view}. Costs nothing unless a node was added, changed or removed.
+     */
     public void moveTo(StateView view) {
         if (view.nodeHash() == nodeHash) {
             return;

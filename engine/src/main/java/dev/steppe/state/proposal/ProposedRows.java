@@ -30,15 +30,16 @@ public interface ProposedRows {
      */
     default List<Allocation> shuttingDownOn(int nodeOrdinal) {
         List<Allocation> holders = shuttingDownOn(nodeOrdinal, view(), this::isStopped);
-        // Only the plan of a reservation stops such an allocation: it has ended in the future view.
+        // Only the plan of a reservation stops such an allocation, which has ended in its future view.
         return holders.isEmpty()
                 ? holders
                 : holders.stream().filter(holder -> !isStopped(holder.id())).toList();
     }
 
     /**
-     * The same for a plan that stops the allocations for which {@code isStopped} holds. If one of them waits to take
-     * over from an allocation that is shutting down, the plan may let its replacement wait instead.
+     * The allocations that are shutting down on the node, as seen by a plan that stops the allocations for which
+     * {@code isStopped} holds. If such a stopped allocation waits to take over from an allocation that is shutting
+     * down, the plan may let its replacement wait instead.
      */
     static List<Allocation> shuttingDownOn(int nodeOrdinal, VerifyView view, Predicate<AllocationId> isStopped) {
         List<Allocation> all = view.shuttingDownOn(nodeOrdinal);
@@ -56,7 +57,7 @@ public interface ProposedRows {
         return holders;
     }
 
-    /** Allocations of the job that would be live, in the same order. */
+    /** Allocations of the job that would be live, in the order of {@link #liveOn}. */
     List<Allocation> liveOf(JobKey job);
 
     /** Visits the allocations of {@link #liveOf}, in no defined order. */

@@ -64,7 +64,10 @@ public final class ProposedState implements ProposedRows {
         this(view, null);
     }
 
-    /** The same, with the records that were read from earlier views; null = none are kept. */
+    /**
+     * The view without changes. {@code records} has the records that were read from earlier views; null = none are
+     * kept.
+     */
     public ProposedState(StateView view, @Nullable RecordCache records) {
         this.view = view;
         this.records = records;
@@ -102,7 +105,7 @@ public final class ProposedState implements ProposedRows {
         return stops().add(id, view.allocation(id));
     }
 
-    /** The same for a caller that has the allocation. */
+    /** Like {@link #stop(AllocationId)}, without a look-up of the allocation. */
     public boolean stop(Allocation allocation) {
         return stops().add(allocation.id(), isProvisional(allocation.id()) ? null : allocation);
     }
@@ -112,7 +115,7 @@ public final class ProposedState implements ProposedRows {
         stops().remove(id, view.allocation(id));
     }
 
-    /** The same for a caller that has the allocation. */
+    /** Like {@link #keep(AllocationId)}, without a look-up of the allocation. */
     public void keep(Allocation allocation) {
         stops().remove(allocation.id(), isProvisional(allocation.id()) ? null : allocation);
     }
@@ -152,7 +155,7 @@ public final class ProposedState implements ProposedRows {
         place(allocation, node.ordinal());
     }
 
-    /** The same for a caller that knows the ordinal of the node. */
+    /** Places an allocation with a provisional id, without a look-up of its node. */
     public void place(Allocation allocation, int nodeOrdinal) {
         if (!isProvisional(allocation.id())) {
             throw Invariant.broken("placed under a stored id", allocation.id().toString());
@@ -204,7 +207,7 @@ public final class ProposedState implements ProposedRows {
         return all;
     }
 
-    /** The named amounts of the node that the allocations of {@link #liveOn} leave. */
+    /** The named amounts of the node that the allocations of {@link #liveOn} leave free. */
     @Internal
     public NamedAmounts freeAmounts(int nodeOrdinal) {
         if (!isChangedOn(nodeOrdinal)) {
@@ -238,7 +241,7 @@ public final class ProposedState implements ProposedRows {
 
     /**
      * True only if no allocation of the view holds the port. The dynamic ports of an allocation are consecutive, so one
-     * pass over the node also answers for the next number.
+     * pass over the node also settles the next number.
      */
     private boolean isUnheldInView(int nodeOrdinal, int number) {
         if (nodeOrdinal == unheldOn && number == unheldPort) {
@@ -295,9 +298,7 @@ public final class ProposedState implements ProposedRows {
         placed.visit(job, 0, view, visitor);
     }
 
-    /**
-     * Takes back what {@link #visitLive} has counted for the allocations that run beside the successors of their moves.
-     */
+    /** Undoes the counts of {@link #visitLive} for the allocations that run beside the successors of their moves. */
     public void discountMoving(JobKey job, LiveVisitor visitor) {
         if (!view.hasMoves()) {
             return;
@@ -307,7 +308,7 @@ public final class ProposedState implements ProposedRows {
                     cursor.hasPlainHistory() ? null : cursor.history().next();
             Allocation successor = next == null ? null : view.allocation(next);
             NodeRow node = view.node(cursor.nodeId());
-            // The servers have set a status of an allocation that was replaced because its node was disconnected.
+            // An allocation that was replaced because its node disconnected has a server-set status; it is not moving.
             if (successor != null
                     && !successor.isTerminal()
                     && node != null

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records of the live allocations that a planner has read. A scorer or a volume may read them for every node and
- * placement, and a view would create them anew each time. Those of a node are kept for as long as later views have the
- * same. Once the cache is full, the records of further nodes are not kept: evicting would not help a scan of the fleet.
- * Owned by one planner.
+ * placement, and a view would create them anew each time. The records of a node are kept for as long as they are
+ * unchanged in later views. Once the cache is full, the records of further nodes are not kept: evicting would not help
+ * a scan of the fleet. Owned by one planner.
  */
 public final class RecordCache {
-    /** About 13 MB. */
+    /** The most records that are kept: about 13 MB. */
     private static final int RECORDS_MAX = 1 << 16;
 
     private final int recordsMax;

@@ -27,7 +27,7 @@ final class StoppedRows {
     private final Int2IntHashMap liveCountsOn = new Int2IntHashMap(0); // by node
     private int countedTo; // position in the changes
 
-    /** An allocation was stopped ({@code by} 1) or kept after all (-1). */
+    /** A change: an allocation was stopped ({@code by} 1) or kept after all (-1). */
     private record Change(Allocation allocation, int by) {}
 
     private record Group(JobKey job, String name) {}
@@ -36,7 +36,10 @@ final class StoppedRows {
         this.view = view;
     }
 
-    /** False if it was stopped before; {@code allocation} is null if the view has none with this id. */
+    /**
+     * Stops an allocation; returns false if it was stopped before. {@code allocation} is null if the view has none with
+     * this id.
+     */
     boolean add(AllocationId id, @Nullable Allocation allocation) {
         boolean isNew = ids.add(id);
         if (isNew && allocation != null) {

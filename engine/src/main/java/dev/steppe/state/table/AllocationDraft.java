@@ -37,7 +37,7 @@ public final class AllocationDraft {
     Held held = Held.NONE;
     History history = History.NONE;
 
-    /** Of the row that was last written from this draft, and so likely of the next one. */
+    /** The shape of the row that was last written from this draft, which the next row is likely to share. */
     @Nullable
     AllocationShape latestShape;
 
@@ -74,7 +74,7 @@ public final class AllocationDraft {
                 .history(row.history());
     }
 
-    /** Takes the fields of {@code shape}; the caller writes the columns. */
+    /** Copies the fields of {@code shape}; the caller writes the columns. */
     void copy(AllocationShape shape) {
         job = shape.job;
         group = shape.group;
@@ -88,7 +88,9 @@ public final class AllocationDraft {
         history = shape.history;
     }
 
-    /** The components of its {@link AllocationId}; must be set before {@link #previous} and {@link #next}. */
+    /**
+     * Sets the components of the {@link AllocationId}, which must be set before {@link #previous} and {@link #next}.
+     */
     public AllocationDraft id(long newTerm, long newSequence) {
         term = newTerm;
         sequence = newSequence;
@@ -113,7 +115,7 @@ public final class AllocationDraft {
         return this;
     }
 
-    /** The origin of an allocation outside of deployments. */
+    /** Sets the origin of an allocation outside of deployments. */
     public AllocationDraft origin(long jobCreateIndex, long jobVersion) {
         boolean isSame = origin.jobCreateIndex() == jobCreateIndex
                 && origin.jobVersion() == jobVersion
@@ -176,7 +178,7 @@ public final class AllocationDraft {
         return this;
     }
 
-    /** All components but the create time, which never changes. */
+    /** Sets all components of the history but the create time, which never changes. */
     public AllocationDraft history(History value) {
         history = AllocationShape.withoutColumns(value);
         return next(value.next()).tasks(value.tasks()).modifyTimeMs(value.modifyTimeMs());
@@ -203,7 +205,7 @@ public final class AllocationDraft {
         return new AllocationShape(this);
     }
 
-    /** Its columns; not a copy. */
+    /** The draft's columns; not a copy. */
     public Cells cells() {
         return cells;
     }

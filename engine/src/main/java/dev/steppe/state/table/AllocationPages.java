@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
  * their hashes. Owned by the thread of the transaction.
  */
 public final class AllocationPages {
-    /** How many rows before and behind a row are searched for its shape: at worst so many rows share one. */
+    /** How many rows before and after a row are searched for its shape. At worst, only this many rows share a shape. */
     private static final int NEIGHBOUR_ROWS = 64;
 
-    /** Rows with devices or reschedule attempts all have different shapes, and the search for theirs ends early. */
+    /**
+     * The most shapes that a search compares. Rows with devices or reschedule attempts all have different shapes, so
+     * their search should end early.
+     */
     private static final int COMPARISONS_MAX = 4;
 
     private final RowTable<AllocationShape> table = new RowTable<>();
@@ -43,7 +46,7 @@ public final class AllocationPages {
         return originChangeCount;
     }
 
-    /** What the rows that have not ended on their clients hold of the region's limits. */
+    /** The amounts of the region's limits held by the rows that have not ended on their clients. */
     public NamedAmounts limitUsage() {
         return limitUsage;
     }

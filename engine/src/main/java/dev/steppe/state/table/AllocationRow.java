@@ -43,9 +43,9 @@ public class AllocationRow extends RowCursor<AllocationShape> {
     static final int MODIFY_INDEX = 2; // less the create index
     static final int MODIFY_TIME = 3; // less the create time
     static final int RUNNING_SINCE = 4; // less the create time; 0 = not known
-    static final int FINISHED_AT = 5; // the same
+    static final int FINISHED_AT = 5; // less the create time; 0 = not known
     static final int PREVIOUS = 6; // two columns: term and sequence, less those of the row's own id
-    static final int NEXT = 8; // the same
+    static final int NEXT = 8; // two columns, like PREVIOUS
     static final int PORTS = 10; // the numbers of up to four ports, 16 bits each
 
     // Texts, which are the node's own strings
@@ -81,7 +81,10 @@ public class AllocationRow extends RowCursor<AllocationShape> {
         return numbers;
     }
 
-    /** An unknown time stays 0; the create time itself takes the difference that the unknown time would have. */
+    /**
+     * Encodes a time as its difference from the create time. An unknown time (0) stays 0, so the create time itself is
+     * encoded as the difference that time 0 would have.
+     */
     static long delayOf(long timeMs, long createTimeMs) {
         return timeMs == 0 ? 0 : timeMs == createTimeMs ? -createTimeMs : timeMs - createTimeMs;
     }
@@ -155,13 +158,13 @@ public class AllocationRow extends RowCursor<AllocationShape> {
         return shared.withParts(List.of(ports), shared.cores(), shared.devices());
     }
 
-    /** Whether it holds a port with this number, on any address. Allocates nothing. */
+    /** Whether the allocation holds a port with this number, on any address. Allocates nothing. */
     public final boolean holdsPort(int number) {
         long numbers = number(PORTS);
         if (numbers == 0 || number == 0) {
             return (numbers == 0 ? object().held : held()).hasPort(number);
         }
-        return hasPort(numbers, number); // spares the shape, which is seldom in the cache
+        return hasPort(numbers, number); // avoids reading the shape, which is seldom in the cache
     }
 
     /** False only if the row at {@code ordinal} holds neither port. Does not move. */

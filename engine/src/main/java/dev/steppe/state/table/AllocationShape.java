@@ -27,7 +27,7 @@ public final class AllocationShape {
     static final int TO_SAME_NUMBER = -1;
 
     private static final long RECORD_BYTES = 32;
-    /** With its origin and resources. */
+    /** The size of a shape, including its origin and resources. */
     private static final long OWN_BYTES = 80 + 2 * RECORD_BYTES;
 
     final JobKey job;
@@ -42,13 +42,13 @@ public final class AllocationShape {
     final long createTimeMs;
     final int flags;
 
-    /** With {@link #HAS_PORT_COLUMNS}, its ports lack number and address. */
+    /** What the allocation holds. With {@link #HAS_PORT_COLUMNS}, the ports lack number and address. */
     final Held held;
 
-    /** Without successor, tasks and times; {@link History#NONE} itself if nothing else is left. */
+    /** The history without successor, tasks and times; {@link History#NONE} itself if nothing else is left. */
     final History history;
 
-    /** Of all other fields. */
+    /** The hash of all other fields. */
     final long hash;
     /** How many current rows have this shape. Only the transaction uses it. */
     int rowCount;
@@ -68,7 +68,7 @@ public final class AllocationShape {
         hash = RowHash.of(this);
     }
 
-    /** An estimate of the heap that it retains beside its job, as if it shared nothing with other shapes. */
+    /** An estimate of the heap that the shape retains apart from its job, as if it shared nothing with other shapes. */
     @SuppressWarnings("ReferenceEquality") // A shape has no other empty history.
     public long heapBytes() {
         long bytes = OWN_BYTES + (status.description().isEmpty() ? 0 : 3 * RECORD_BYTES);
@@ -165,7 +165,7 @@ public final class AllocationShape {
         return port.to() == port.number() ? TO_SAME_NUMBER : port.to();
     }
 
-    /** Needs no iterator for empty lists. */
+    /** Compares two lists, without an iterator if they are empty. */
     private static <T> boolean areEqual(List<T> left, List<T> right) {
         return left.isEmpty() ? right.isEmpty() : left.equals(right);
     }

@@ -17,7 +17,7 @@ public final class CanonicalHash {
     private static final int PENDING_MAX_BYTES = 256;
 
     private final MessageDigest digest;
-    /** The digest gets the fields of a usual row in one call, as each of its calls costs more than a field. */
+    /** Buffers the fields, so that the digest gets a typical row in one call: each call costs more than a field. */
     private final ByteBuffer pending = ByteBuffer.allocate(PENDING_MAX_BYTES);
 
     /** @param kind type of the hashed object: equal fields of different kinds have different hashes */
@@ -26,7 +26,10 @@ public final class CanonicalHash {
         text(kind);
     }
 
-    /** For one object after the other, which spares each a digest. The first text of each is its kind. */
+    /**
+     * Creates a hasher for one object after another, which saves a new digest for each. The first text of each object
+     * must be its kind.
+     */
     public CanonicalHash() {
         try {
             digest = MessageDigest.getInstance("SHA-256");

@@ -57,7 +57,7 @@ public final class ChildRows {
         return parentIdOf(JobRow.specOf(jobs.orNull(ordinal))).equals(parent.id());
     }
 
-    /** Empty if the job has no parent, or no version. */
+    /** The id of the job's parent; empty if the job has no parent, or no version. */
     static String parentIdOf(@Nullable Job spec) {
         return spec == null ? "" : spec.lineage().parentId();
     }

@@ -67,7 +67,10 @@ public final class EvaluationPages {
         return table.append(0, row.id(), object, cells, !row.status().isTerminal());
     }
 
-    /** The same for a pending evaluation of {@code job}, created by the entry in its id, that waits for nothing. */
+    /**
+     * Adds a pending evaluation of {@code job} that waits for nothing and was created by the entry in its id. Returns
+     * its ordinal.
+     */
     public int appendPending(long id, Job job, Evaluation.Trigger trigger) {
         EvaluationRow.splitPending(job, trigger, cells);
         sizeBytes += RowSize.ofEvaluation(job.key());
@@ -86,8 +89,8 @@ public final class EvaluationPages {
     }
 
     /**
-     * Entry {@code index} completes the row at {@code ordinal}, which loses its failures and its blockage. It must be
-     * the row that {@link #at} has returned last, and the table must not have been written since.
+     * Completes the row at {@code ordinal} in entry {@code index}; the row loses its failures and its blockage. It must
+     * be the row that {@link #at} has returned last, and the table must not have been written since.
      */
     public void completeCurrent(int ordinal, long snapshotIndex, long index) {
         hashSum -= hashOfCurrent();
@@ -117,7 +120,7 @@ public final class EvaluationPages {
         return ids;
     }
 
-    /** Also moves {@link #reader} to the row, and copies its columns to {@link #cells}. */
+    /** The hash of the row. Also moves {@link #reader} to the row, and copies its columns to {@link #cells}. */
     private long hashAt(int ordinal) {
         at(ordinal);
         return hashOfCurrent();
@@ -128,7 +131,7 @@ public final class EvaluationPages {
         return hashesColumns ? EvaluationRow.hashOf(reader.id(), object, cells) : RowHash.of(reader.record());
     }
 
-    /** For the row whose columns are in {@link #cells}. */
+    /** The hash of the row whose columns are in {@link #cells}. */
     private long hashOf(Evaluation row, Object object) {
         return hashesColumns ? EvaluationRow.hashOf(row.id(), object, cells) : RowHash.of(row);
     }

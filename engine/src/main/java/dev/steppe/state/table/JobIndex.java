@@ -12,19 +12,22 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * removed, and counts only for a reader whose rows have its ordinal, with that key. So a reader does not notice entries
  * that are younger than its view, and a removed job needs no change. A table that is half full is replaced.
  *
- * <p>Access modes: entries are written and read opaquely, so that none is seen in part. Those that count for a view are
- * published with it, and so are all entries that a search passes on its way to them.
+ * <p>Access modes: entries are written and read opaquely, so that none is seen in part. The entries that count for a
+ * view are published with it, and so are all entries that a search passes on its way to them.
  */
 public final class JobIndex {
     private static final int CAPACITY_MIN = 16;
-    /** Entries of removed jobs that an insertion passes before it replaces the table: one key may come many times. */
+    /**
+     * The most entries of removed jobs that an insertion may pass before it replaces the table; one key may be added
+     * many times.
+     */
     private static final int STALE_MAX = 64;
     // 2^32 / golden ratio: spreads keys that differ only in the last character
     private static final int GOLDEN = 0x9E3779B9;
 
     /** The hash of a key in the upper half, and the ordinal plus 1 in the lower; 0 = free. */
     private final AtomicLongArray entries;
-    /** Only the transaction uses it. */
+    /** The number of entries in use. Only the transaction uses it. */
     private int usedCount;
 
     /** Keeps the compiler from dropping the reads of {@link #prefetch}. */
@@ -56,8 +59,8 @@ public final class JobIndex {
     }
 
     /**
-     * Brings the entry of {@code key} into the processor's cache; only for the transaction. The misses of consecutive
-     * calls overlap, which those of searches amid other work do not.
+     * Brings the entry of {@code key} into the processor's cache; only for the transaction. The cache misses of
+     * consecutive calls overlap, unlike the misses of searches amid other work.
      */
     void prefetch(JobKey key) {
         prefetched += entries.getPlain(firstOf(key.hashCode()));

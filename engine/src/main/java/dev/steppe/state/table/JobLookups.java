@@ -39,7 +39,10 @@ final class JobLookups {
         return spec != null && spec.type().isOnEveryNode();
     }
 
-    /** The job at {@code ordinal} of {@code jobs} was written; its current specification was {@code before}. */
+    /**
+     * Updates the indexes after the job at {@code ordinal} of {@code jobs} was written; its current specification was
+     * {@code before}.
+     */
     void onWrite(int ordinal, @Nullable Job before, Rows<Object> jobs) {
         JobKey key = JobRow.keyOf(jobs.at(ordinal));
         Job spec = JobRow.specOf(jobs.at(ordinal));
@@ -81,7 +84,7 @@ final class JobLookups {
         children = new ChildRows(ordinals, families.rows());
     }
 
-    /** Amortised O(1): the row numbers of former children are dropped when they are the majority. */
+    /** Removes a child in amortised O(1): the row numbers of former children are dropped when they are the majority. */
     private void removeChild(JobKey parent, Rows<Object> jobs) {
         NameIndex<JobKey> ordinals = children.ordinals;
         int ordinal = ordinals.get(parent);

@@ -27,19 +27,25 @@ public final class JobPages {
     private long hashSum;
     private boolean hasWrittenPeriodic;
 
-    /** The key as it was given, and as it is stored: a command mostly uses one of these two objects. */
+    /**
+     * The key of the selected job as it was given, and (below) as it is stored: a command mostly uses one of these two
+     * objects.
+     */
     private @Nullable JobKey selected;
 
     private @Nullable JobKey storedKey;
     private int selectedHash;
 
-    /** Of the selected job; {@link Rows#ABSENT} if it is not in the table. */
+    /** The ordinal of the selected job; {@link Rows#ABSENT} if it is not in the table. */
     private int ordinal = Rows.ABSENT;
 
-    /** Whether it follows the job selected before. Plans come so, and the next row then saves a search. */
+    /**
+     * Whether the selected job directly follows the job selected before. Plans arrive in that order, so trying the next
+     * row saves a search.
+     */
     private boolean isInOrder;
 
-    /** At the selected row, unless {@link #isReaderStale}. */
+    /** A reader at the selected row, unless {@link #isReaderStale}. */
     private final JobRow reader = new JobRow(table.rows());
 
     private boolean isReaderStale;
@@ -52,7 +58,7 @@ public final class JobPages {
     /** The current specification of the selected job before the draft. */
     private @Nullable Job specBefore;
 
-    /** Consecutive allocations that the selected job lacks: a plan brings many. */
+    /** The first of the consecutive allocations that are yet to be added to the selected job; a plan adds many. */
     private int firstAdded;
 
     private int addedCount;
@@ -141,7 +147,9 @@ public final class JobPages {
         storedKey = version.key();
     }
 
-    /** The same for version 0, which entry {@code index} writes, with the evaluation at that ordinal. */
+    /**
+     * Adds version 0 of a new job, which entry {@code index} writes, with the evaluation at ordinal {@code evaluation}.
+     */
     public void createFirst(Job spec, long specHash, long submitTimeMs, long index, int evaluation) {
         select(spec.key());
         JobRow.splitFirst(specHash, submitTimeMs, index, evaluation, cells);
@@ -158,7 +166,7 @@ public final class JobPages {
         draft = JobRow.split(slot, hashOf(slot), cells);
     }
 
-    /** The same for a slot that differs from the stored one only in its rows in other tables. */
+    /** Stores a slot that differs from the stored one only in its rows in other tables. */
     public void putRows(JobSlot slot) {
         flush();
         select(slot.key());
@@ -255,7 +263,7 @@ public final class JobPages {
         return JobRow.hashOf(slot.key(), scratch);
     }
 
-    /** Overwrites {@link #cells}. */
+    /** The hash of {@code slot}. Overwrites {@link #cells}. */
     private long hashOf(JobSlot slot) {
         return hashesColumns ? hashAsColumns(slot, cells) : RowHash.of(slot);
     }
@@ -308,7 +316,7 @@ public final class JobPages {
         return hash;
     }
 
-    /** For the selected row, which has this object and {@link #cells} in the table. */
+    /** The hash of the selected row, which has this object and {@link #cells} in the table. */
     private long storedHash(Object object) {
         if (!(object instanceof Job spec)) {
             return JobRow.slotHashIn(cells);

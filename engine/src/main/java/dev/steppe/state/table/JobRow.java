@@ -31,7 +31,7 @@ public final class JobRow extends RowCursor<Object> {
     private static final int SUBMIT_TIME = 4;
     private static final int CREATE_INDEX = 5;
     private static final int MODIFY_INDEX = 6; // less the create index
-    private static final int JOB_MODIFY_INDEX = 7; // the same
+    private static final int JOB_MODIFY_INDEX = 7; // less the create index
     private static final int PLACEMENT_INDEX = 8;
     private static final int VERSION_COLUMN_COUNT = 9;
 
@@ -40,13 +40,16 @@ public final class JobRow extends RowCursor<Object> {
     static final int EVALUATIONS = 10;
     static final int DEPLOYMENTS = 11;
 
-    /** The only column beside a slot. */
+    /** The only column of a row whose object is a slot. */
     private static final int SLOT_HASH = SPEC_HASH;
 
     private static final int IS_STABLE = 1;
     private static final int IS_STOPPED = 1 << 1;
 
-    /** A larger job keeps its records: readers look up its version once for each of its allocations. */
+    /**
+     * The most allocations, evaluations or deployments of a plain job. A larger job keeps its records, because readers
+     * look up its version once for each of its allocations.
+     */
     private static final int PLAIN_ROWS_MAX = 16;
 
     /** The version of a plain row, once it was created. */
@@ -64,7 +67,10 @@ public final class JobRow extends RowCursor<Object> {
         return this;
     }
 
-    /** Writes the columns of {@code slot}, and returns its object. A slot that stays one gets {@code hash}. */
+    /**
+     * Writes the columns of {@code slot}, and returns its object. A slot that cannot become a plain row is stored with
+     * {@code hash}.
+     */
     static Object split(JobSlot slot, long hash, Cells cells) {
         JobVersion version = plainVersionOf(slot);
         if (version == null || !fits(slot.allocations()) || !fits(slot.evaluations()) || !fits(slot.deployments())) {

@@ -18,8 +18,8 @@ final class JobSizes {
     private static final int SLOT_BYTES = 192;
     private static final int VERSION_BYTES = 112;
     /**
-     * Larger groups count for each job that is no child. A server that loads them from a snapshot shares them, but
-     * another server, which has read them from the log, does not.
+     * The largest groups that count as shared. Larger groups are counted for each job that is not a child. A server
+     * that loads them from a snapshot shares them, but another server, which has read them from the log, does not.
      */
     private static final int SHARED_MAX_BYTES = 8 << 10;
 

@@ -15,9 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the state stores under one job key. Immutable. Exists from the first row on that refers to the job,
- * even if that is a staged version that never became current. That of a plain job is created on demand
- * ({@link JobRow}).
+ * Everything that the state stores under one job key. Immutable. Exists as soon as any row refers to the job, even if
+ * that is a staged version that never became current. The slot of a plain job is created on demand ({@link JobRow}).
  *
  * @param versions newest first, by incarnation, then by number; the first one is current; may be empty. Includes
  *     versions that are kept only because live allocations run them, see {@link #history()}
@@ -149,37 +148,37 @@ public record JobSlot(
         return running;
     }
 
-    /** The same with this version staged; null = none. */
+    /** A copy with this version staged; null = none. */
     public JobSlot withStaged(@Nullable StagedSpec newStaged) {
         return new JobSlot(key, versions, newStaged, allocations, evaluations, deployments, lastLaunchMs);
     }
 
-    /** The same with these versions, newest first, and this staged version. */
+    /** A copy with these versions, newest first, and this staged version. */
     public JobSlot withAll(List<JobVersion> newVersions, @Nullable StagedSpec newStaged) {
         return new JobSlot(key, newVersions, newStaged, allocations, evaluations, deployments, lastLaunchMs);
     }
 
-    /** The same with the {@code count} allocations from ordinal {@code first} on. */
+    /** A copy that also has the {@code count} allocations from ordinal {@code first} on. */
     public JobSlot withAllocations(int first, int count) {
         return withRows(allocations.withRange(first, count), evaluations, deployments);
     }
 
-    /** The same with one more evaluation. */
+    /** A copy with one more evaluation. */
     public JobSlot withEvaluation(int ordinal) {
         return new JobSlot(key, versions, staged, allocations, evaluations.with(ordinal), deployments, lastLaunchMs);
     }
 
-    /** The same with one more deployment. */
+    /** A copy with one more deployment. */
     public JobSlot withDeployment(int ordinal) {
         return new JobSlot(key, versions, staged, allocations, evaluations, deployments.with(ordinal), lastLaunchMs);
     }
 
-    /** The same after the launch at this time. */
+    /** A copy with this time of the last launch. */
     public JobSlot withLaunch(long launchMs) {
         return new JobSlot(key, versions, staged, allocations, evaluations, deployments, launchMs);
     }
 
-    /** The same with these row numbers. */
+    /** A copy with these row numbers. */
     public JobSlot withRows(OrdinalRun newAllocations, OrdinalRun newEvaluations, OrdinalRun newDeployments) {
         return new JobSlot(key, versions, staged, newAllocations, newEvaluations, newDeployments, lastLaunchMs);
     }

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value table: rows ordered by {@link KeyValue#compare}, in a tree whose parts versions of the table share.
- * Immutable.
+ * The key-value table: rows ordered by {@link KeyValue#compare}, in a tree whose parts are shared between versions of
+ * the table. Immutable.
  */
 public final class KeyValueRows {
     /** The table before anything was written. */
@@ -19,7 +19,10 @@ public final class KeyValueRows {
     private final long rowHashSum;
     private final long lastIndex;
 
-    /** 0 until it is first read: a batch of reports makes a version for each row, and only the last is hashed. */
+    /**
+     * The hash of the table, or 0 until it is first read: a batch of reports makes a version for each row, and only the
+     * last is hashed.
+     */
     private volatile long hash;
 
     private KeyValueRows(KeyValueTree rows, int rowCount, long rowHashSum, long lastIndex) {
@@ -76,8 +79,8 @@ public final class KeyValueRows {
     }
 
     /**
-     * The same for a caller that has read the {@code old} row with that key; null if there is none. {@code hasher} has
-     * no fields before and after.
+     * Like {@link #with}, for a caller that has already read the {@code old} row with that key; null if there is none.
+     * {@code hasher} is empty before and after the call.
      */
     public KeyValueRows replacing(@Nullable KeyValue old, KeyValue row, long index, CanonicalHash hasher) {
         long hashSum = rowHashSum + hashOf(row, hasher) - (old == null ? 0 : hashOf(old, hasher));
@@ -93,13 +96,16 @@ public final class KeyValueRows {
         return without(old, index, new CanonicalHash());
     }
 
-    /** The same for a row of this table. {@code hasher} has no fields before and after. */
+    /**
+     * The table without {@code old}, which must be a row of this table. {@code hasher} is empty before and after the
+     * call.
+     */
     public KeyValueRows without(KeyValue old, long index, CanonicalHash hasher) {
         long hashSum = rowHashSum - hashOf(old, hasher);
         return new KeyValueRows(rows.without(old.key()), rowCount - 1, hashSum, index);
     }
 
-    /** The same rows, last changed by entry {@code index}. */
+    /** A table with the same rows, last changed by entry {@code index}. */
     public KeyValueRows changedAt(long index) {
         return new KeyValueRows(rows, rowCount, rowHashSum, index);
     }

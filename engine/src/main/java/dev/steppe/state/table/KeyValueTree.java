@@ -40,7 +40,8 @@ final class KeyValueTree {
     }
 
     /**
-     * Passes on the rows from {@code firstKey} on until {@code visitor} returns false; returns whether it never did.
+     * Visits the rows from {@code firstKey} on until {@code visitor} returns false; returns true if the visitor
+     * accepted every row.
      */
     boolean visit(String firstKey, Predicate<KeyValue> visitor) {
         int place = Arrays.binarySearch(keys, firstKey, orderFor(firstKey));
@@ -65,7 +66,7 @@ final class KeyValueTree {
         return root.entries.length == 1 && !root.isLeaf() ? root.child(0) : root;
     }
 
-    /** The result may have one entry too many. */
+    /** Stores {@code row} in this subtree. The result may have one entry too many. */
     private KeyValueTree put(KeyValue row, Comparator<String> order) {
         if (isLeaf()) {
             int place = Arrays.binarySearch(keys, row.key(), order);
@@ -76,7 +77,7 @@ final class KeyValueTree {
         return child.entries.length > ENTRIES_MAX ? spliced(place, 1, child.halves()) : replaced(place, child);
     }
 
-    /** Shares the keys, unless the subtree begins with another one. */
+    /** A copy with {@code child} at {@code place}. Shares the keys, unless the new subtree begins with another key. */
     private KeyValueTree replaced(int place, KeyValueTree child) {
         if (!child.keys[0].equals(keys[place])) {
             return spliced(place, 1, child);
@@ -86,7 +87,10 @@ final class KeyValueTree {
         return new KeyValueTree(keys, newEntries);
     }
 
-    /** Joins a subtree that became small with a neighbour if both have half of the entries of a full one at most. */
+    /**
+     * Removes the key from this subtree. A child that became small is merged with a neighbour if together they have at
+     * most half of the entries of a full node.
+     */
     private KeyValueTree remove(String key, Comparator<String> order) {
         int place = floor(key, order);
         KeyValueTree child = isLeaf() ? EMPTY : child(place).remove(key, order);
@@ -134,7 +138,10 @@ final class KeyValueTree {
         return place >= 0 ? place : Math.max(0, ~place - 1);
     }
 
-    /** The JVM compares chars far faster, with the same result unless both keys have one from U+D800 on. */
+    /**
+     * The comparator for a search for {@code key}. The JVM compares chars far faster than code points, with the same
+     * result unless both keys have a char from U+D800 on.
+     */
     private static Comparator<String> orderFor(String key) {
         for (int i = 0; i < key.length(); i++) {
             if (key.charAt(i) >= Character.MIN_SURROGATE) {

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that the latest batches wrote, each with its free amounts, so that a reader of two views finds their
- * differences without comparing all nodes or reading a page. Immutable: the writer appends to a shared array, behind
- * the part that readers know.
+ * differences without comparing all nodes or reading a page. Immutable: the writer appends to a shared array, after the
+ * part that readers know.
  */
 public final class NodeChanges {
-    /** Related to no other state. */
+    /** Changes that cannot be compared with those of any other state. */
     static final NodeChanges UNKNOWN = new NodeChanges(new int[0], 0, 0, null);
 
     /** The numbers of one change: ordinal, and free CPU, memory and disk at the end of the batch. */
@@ -33,8 +33,8 @@ public final class NodeChanges {
     /**
      * The changes after one more batch; only for the newest changes of a table.
      *
-     * @param rows those at the end of the batch. The list reaches back about as many changes as there are nodes: for a
-     *     reader that is further behind, comparing all nodes costs less
+     * @param rows the rows at the end of the batch. The list reaches back about as many changes as there are nodes: for
+     *     a reader that is further behind, comparing all nodes costs less
      * @param newRowWriteCount how often the table has written more of a node than its usage
      */
     NodeChanges with(int[] ordinals, NodeRows rows, long newRowWriteCount) {
@@ -49,7 +49,7 @@ public final class NodeChanges {
                 new NodeChanges(segment, count, rowWriteCount, null));
     }
 
-    /** Leaves out the ordinals that have lost their nodes; returns the new end. */
+    /** Writes the changes, leaving out the ordinals that have lost their nodes; returns the new end. */
     private static int write(int[] ordinals, NodeRows rows, int[] into, int from) {
         int at = from;
         for (int ordinal : ordinals) {

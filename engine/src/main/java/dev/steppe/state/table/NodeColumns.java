@@ -33,7 +33,7 @@ public interface NodeColumns {
             return freeCpuMhz()[place];
         }
 
-        /** The same for memory, MiB. */
+        /** Memory capacity less the memory of live allocations, MiB; may be negative like {@link #freeCpuMhz()}. */
         int[] freeMemoryMb();
 
         /** One element of {@link #freeMemoryMb()}. */
@@ -41,7 +41,7 @@ public interface NodeColumns {
             return freeMemoryMb()[place];
         }
 
-        /** The same for disk, MiB. */
+        /** Disk capacity less the disk of live allocations, MiB; may be negative like {@link #freeCpuMhz()}. */
         int[] freeDiskMb();
 
         /** One element of {@link #freeDiskMb()}. */
@@ -65,8 +65,8 @@ public interface NodeColumns {
         int[] nodeClass();
 
         /**
-         * Represents what the allocations on the node at {@code place} use: a different object as soon as an allocation
-         * is added or removed, or one that was shutting down has ended.
+         * A token for the usage of the node at {@code place}. Its identity changes as soon as an allocation is added or
+         * removed, or an allocation that was shutting down has ended.
          */
         Object live(int place);
     }

@@ -19,7 +19,10 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     private static final int DISK = 2;
     private static final int AMOUNTS = 3;
 
-    /** Chunks are smaller than in other pages, since a plan writes to scattered nodes; an int has a bit for each. */
+    /**
+     * log2 of the rows in a chunk. Chunks are smaller than in other pages, since a plan writes to scattered nodes; an
+     * int has a bit for each.
+     */
     private static final int USAGE_SHIFT = 3;
 
     private static final int USAGE_ROWS = 1 << USAGE_SHIFT;
@@ -33,18 +36,18 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     /** One bit for each chunk that another page has as well. */
     private int sharedChunks;
 
-    /** The free amounts as whole columns; assembled for the first reader that wants them so. */
+    /** The free amounts as whole columns; assembled for the first reader that needs them in this form. */
     private volatile int @Nullable [][] columns;
 
-    /** Null as long as no allocation of this page is shutting down, which is the rule. */
+    /** The allocations that are shutting down, by node; null as long as this page has none, which is the usual case. */
     private OrdinalRun @Nullable [] shuttingDown;
 
     private int shuttingDownCount;
-    /** Null as long as no allocation of this page is withdrawn. */
+    /** The withdrawn allocations, by node; null as long as this page has none. */
     private OrdinalRun @Nullable [] withdrawn;
 
     private int withdrawnCount;
-    /** For each node its named amounts, and what is free of them; null as long as no node of this page has any. */
+    /** The total and the free named amounts of each node; null as long as no node of this page has any. */
     private NamedAmounts @Nullable [] named;
 
     private boolean isNamedShared;
@@ -295,7 +298,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         return named == null ? NamedAmounts.NONE : named[2 * place];
     }
 
-    /** The same less those of its live allocations. */
+    /** The node's named amounts less the amounts of its live allocations. */
     public NamedAmounts freeAmounts(int place) {
         return named == null ? NamedAmounts.NONE : named[2 * place + 1];
     }
@@ -324,7 +327,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         return offers;
     }
 
-    /** Takes {@code amount} for each of the {@code count} allocations from row {@code first} on. */
+    /** Reserves {@code amount} for each of the {@code count} allocations from row {@code first} on. */
     void take(int place, Resources amount, int first, int count) {
         int chunk = ownChunkOf(place);
         int row = place & (USAGE_ROWS - 1);
@@ -369,7 +372,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
                 after);
     }
 
-    /** Notes that an allocation is shutting down; it has given back its amounts before. */
+    /** Notes that an allocation is shutting down; it has already released its amounts. */
     void beginShutdown(int place, int allocation) {
         setShuttingDown(place, shuttingDown(place).including(allocation));
         renewLive(place);

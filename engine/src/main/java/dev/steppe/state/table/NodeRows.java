@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeRows implements NodeColumns {
     private final PageTree<NodePage> tree;
     private final NameIndex<String> ordinals;
-    /** Classes by number; behind {@link #classCount} the writer may have added those of later states. */
+    /** Classes by number; from {@link #classCount} on, the writer may have added classes of later states. */
     private final @Nullable NodeClass[] classes;
 
     private final int classCount;
@@ -21,7 +21,7 @@ public final class NodeRows implements NodeColumns {
 
     private final NodeHints hints;
 
-    /** No nodes. */
+    /** Creates a table without nodes. */
     NodeRows() {
         hints = NodeHints.NONE;
         changes = NodeChanges.UNKNOWN;
@@ -189,7 +189,7 @@ public final class NodeRows implements NodeColumns {
         return tree.page(NodePage.pageOf(ordinal));
     }
 
-    /** Whether any node is in the pool. Mostly reads one node; all of them if none is. */
+    /** Whether any node is in the pool. Mostly reads one node, but reads all nodes if the pool has none. */
     public boolean hasNodeIn(String pool) {
         int hint = hints.ordinalIn(pool);
         boolean isFound =

@@ -138,7 +138,7 @@ public final class NodeTable {
         }
     }
 
-    /** A node was added or moved. Amortised O(1). */
+    /** Notes that a node was added or moved. Amortised O(1). */
     private void noteUnhinted() {
         if (++unhintedCount > rows.nodeCount() / NODES_PER_UNHINTED) {
             unhintedCount = 0;
@@ -201,14 +201,17 @@ public final class NodeTable {
     }
 
     /**
-     * The same for one allocation that was placed before: the capacity of its node may have been reduced below its
-     * resources.
+     * Reserves {@code amount} for an allocation that was placed earlier. The capacity of its node may have been reduced
+     * below its resources.
      */
     public void takeAgain(int ordinal, Resources amount, int allocation) {
         page(ordinal).takeAgain(Page.placeOf(ordinal), amount, allocation);
     }
 
-    /** Reserves named amounts for each of {@code count} live allocations; -1 releases those of one. */
+    /**
+     * Reserves named amounts for each of {@code count} live allocations; a count of -1 releases the amounts of one
+     * allocation.
+     */
     public void takeAmounts(int ordinal, NamedAmounts amounts, int count) {
         if (!amounts.isEmpty()) {
             NodePage page = page(ordinal);

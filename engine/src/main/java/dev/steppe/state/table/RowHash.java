@@ -73,7 +73,8 @@ public final class RowHash implements ValueWriter {
     }
 
     /**
-     * 0 for a slot that only refers to allocations, evaluations or deployments, which are hashed as rows of their own.
+     * The hash of a job. It is 0 for a slot that only refers to allocations, evaluations or deployments, which are
+     * hashed as rows of their own.
      */
     public static long of(JobSlot slot) {
         if (slot.versions().isEmpty() && slot.staged() == null) {
@@ -95,7 +96,7 @@ public final class RowHash implements ValueWriter {
         return new RowHash(3).value(PlacementCodecs.ALLOCATION, row).hash;
     }
 
-    /** Reads every field of the shape but its hash. */
+    /** The hash of a shape, from every field but its own hash. */
     static long of(AllocationShape shape) {
         Allocation.Origin origin = shape.origin;
         Allocation.Status status = shape.status;
@@ -129,7 +130,10 @@ public final class RowHash implements ValueWriter {
         return mix(hash, 0);
     }
 
-    /** A third of the work of {@link #mix}, which must follow; a change of one value always changes the result. */
+    /**
+     * Adds a value with a third of the work of {@link #mix}, which must follow; a change of one value always changes
+     * the result.
+     */
     private static long fold(long hash, long value) {
         return Long.rotateLeft((hash ^ value) * MIX_1, FOLD_ROTATION);
     }

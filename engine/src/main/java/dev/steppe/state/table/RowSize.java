@@ -60,7 +60,7 @@ public final class RowSize {
                                 + history.states().size());
     }
 
-    /** The row with this object; see {@link EvaluationRow}. */
+    /** The size of the evaluation row with this object; see {@link EvaluationRow}. */
     static long ofEvaluation(Object object) {
         if (!(object instanceof Evaluation row)) {
             return EVALUATION_BYTES;
