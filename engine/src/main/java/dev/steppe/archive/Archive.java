@@ -128,12 +128,12 @@ public final class Archive implements AutoCloseable {
         return findWithDetails(id, nowMs).map(CollectedAllocation::row);
     }
 
-    /** The same with the details, if this archive keeps them. */
+    /** Like {@link #find}, with the allocation's details if this archive keeps them. */
     public Optional<CollectedAllocation> findWithDetails(AllocationId id, long nowMs) {
         long submitted = submittedCount.get();
         // Read first: otherwise the row might be written after a failed lookup.
         boolean isAllWritten = writtenCount.get() >= submitted;
-        // The check of the files is nothing beside a request to an agent, but would double an embedder's lookup.
+        // Checking the files is negligible in a request to an agent, but would double the time of an embedder's lookup.
         HistoryStore store = keepsDetails ? writer.checkedStore() : writer.store();
         Optional<byte[]> row = read(store, open -> open.row(id));
         if (row.isEmpty() && !isAllWritten) {
@@ -223,7 +223,10 @@ public final class Archive implements AutoCloseable {
         writtenCount.incrementAndGet();
     }
 
-    /** Owned by the apply agent, and before that by the thread that opens the server. */
+    /**
+     * Passes collected rows to the archive. Owned by the apply agent, and before that by the thread that opens the
+     * server.
+     */
     private final class Recorder implements HistorySink {
         private long nextPosition;
         private boolean exceedsSnapshot;
@@ -264,7 +267,7 @@ public final class Archive implements AutoCloseable {
 
         @Override
         public void restore(SnapshotSource section) throws OperatingFault {
-            // The snapshot with which a server starts counts as its files do.
+            // The snapshot with which a server starts numbers positions as its files do.
             isAligned = !isOpened;
             exceedsSnapshot = writtenCount.get() < submittedCount.get() || rowCount() > 0;
             open();

@@ -12,7 +12,7 @@ sealed interface ArchiveRequest {
     /** A request gets no further row once it holds this much, so that a full mailbox takes little heap. */
     int FULL_BYTES = 128 << 10;
 
-    /** Calls the method that handles this request. On the thread that writes. */
+    /** Calls the method that handles this request. Runs on the thread that writes. */
     void deliver(ArchiveWriter writer, HistoryStore open) throws MalformedBytes;
 
     /** A collection at {@code logTimeMs} removed these rows, maybe none; the first one has {@code position}. */
@@ -25,7 +25,7 @@ sealed interface ArchiveRequest {
     }
 
     /**
-     * The snapshot of another server follows, which may count positions differently, or have no archive at all.
+     * Announces the snapshot of another server, which may count positions differently, or have no archive at all.
      *
      * @param start its first rows
      */

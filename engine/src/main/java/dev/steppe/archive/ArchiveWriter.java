@@ -77,13 +77,13 @@ final class ArchiveWriter {
         return opened;
     }
 
-    /** Null before the start, after the end and after a fault. Any thread. */
+    /** The store; null before the start, after the end and after a fault. Any thread. */
     @Nullable
     HistoryStore store() {
         return fault == null ? historyStore : null;
     }
 
-    /** The same after a check of its files. Any thread. */
+    /** Like {@link #store}, after a check of the store's files. Any thread. */
     @Nullable
     HistoryStore checkedStore() {
         HistoryStore open = store();
@@ -175,8 +175,9 @@ final class ArchiveWriter {
     }
 
     /**
-     * A row before the oldest one was deleted already, unless it is younger. Then the files are from before a time in
-     * which the server ran without an archive, and lost count.
+     * Renumbers the stored rows if needed. A row before the oldest position was normally deleted already. If it is
+     * younger than the oldest row, though, the files predate a time in which the server ran without an archive, and
+     * their positions are wrong.
      */
     private void recount(HistoryStore open, long position, long collectedAtMs) {
         if (position >= firstPosition) {
@@ -310,14 +311,14 @@ final class ArchiveWriter {
         }
     }
 
-    /** Concurrent readers of the position find nothing there, and skip it. */
+    /** Deletes the oldest row. Concurrent readers of the position find nothing there, and skip it. */
     private void dropFirst(HistoryStore open) {
         long position = firstPosition;
         firstPosition = position + 1;
         remove(open, position);
     }
 
-    /** Leaves files that the next start deletes. */
+    /** Closes the files without the marker, so that the next start deletes them. */
     void abandon() {
         HistoryStore open = historyStore;
         historyStore = null;
@@ -330,7 +331,7 @@ final class ArchiveWriter {
         }
     }
 
-    /** Leaves files that the next start can use, unless there was a fault. */
+    /** Closes the files so that the next start can use them, unless there was a fault. */
     void close() {
         HistoryStore open = historyStore;
         historyStore = null;

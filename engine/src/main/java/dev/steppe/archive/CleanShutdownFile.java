@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstPosition position of the oldest row
  * @param nextPosition position after the newest row
  * @param shift see {@link HistoryStore#shiftTo}
- * @param sectionBytes of all rows as a snapshot contains them
+ * @param sectionBytes the bytes of all rows as a snapshot contains them
  * @param filesChecksum see {@link ArchiveFiles#checksum}
  */
 record CleanShutdownFile(

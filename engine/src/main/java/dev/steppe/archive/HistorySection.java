@@ -20,7 +20,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  row      i32 length of the bytes, i64 position, bytes as {@link RowCodec} writes them
  * </pre>
  *
- * <p>Only rows of format 1 have details. Only agents write it, and agents of releases that lack it skip the section.
+ * <p>Only rows of format 1 have details. Only agents write that format, and agents of releases that lack it skip the
+ * section.
  */
 final class HistorySection implements SnapshotImage {
     static final int HEAD_BYTES = Integer.BYTES + Long.BYTES;
@@ -39,7 +40,7 @@ final class HistorySection implements SnapshotImage {
     private boolean hasBegun;
     private long position = Long.MIN_VALUE;
 
-    /** Contains all rows before {@code endPosition}, which the first {@code requestCount} requests write. */
+    /** A section with all rows before {@code endPosition}, which the first {@code requestCount} requests write. */
     HistorySection(Archive archive, long endPosition, long requestCount) {
         this.requestCount = requestCount;
         this.archive = archive;
@@ -114,7 +115,10 @@ final class HistorySection implements SnapshotImage {
         pieces.accept(new ArchiveRequest.Restored(List.copyOf(some), nextPosition));
     }
 
-    /** False if the source has ended; refuses a source that ends within {@code target}. */
+    /**
+     * Fills {@code target}; returns false if the source has ended, and refuses a source that ends within
+     * {@code target}.
+     */
     private static boolean fill(SnapshotSource source, UnsafeBuffer target) throws OperatingFault {
         int readBytes = 0;
         while (readBytes < target.capacity()) {

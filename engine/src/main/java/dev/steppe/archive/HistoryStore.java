@@ -30,13 +30,16 @@ import org.jspecify.annotations.Nullable;
  * and no further tiers, so that they never grow.
  */
 final class HistoryStore implements AutoCloseable {
-    /** Ids share entries, so that a search for the beginning of an id reads few. An empty position has zeros. */
+    /**
+     * The ids in one entry of the order map. Ids share entries, so that a search by the prefix of an id reads few
+     * entries. An empty position has zeros.
+     */
     private static final int PAGE_IDS = 32;
-    /** After each row: its stored position, and a checksum of both. */
+    /** The bytes after each row: its stored position, and a checksum of both. */
     private static final int TRAILER_BYTES = Long.BYTES + Integer.BYTES;
 
     private static final int CHUNK_BYTES = 32;
-    /** Twice the longest task states. */
+    /** The most chunks of one row, enough for twice the longest task states. */
     private static final int ROW_CHUNKS_MAX = 2_048;
 
     private static final int ID_BYTES = 2 * Long.BYTES;
@@ -51,7 +54,7 @@ final class HistoryStore implements AutoCloseable {
     private final ChronicleMap<Long, byte[]> order;
     private final @Nullable Object fileKey;
     private final List<ArchiveFiles.Guard> guards = new ArrayList<>();
-    /** A position minus the one under which it is stored. */
+    /** The difference between a row's position and the position under which it is stored. */
     private volatile long shift;
 
     /** The outcome of {@link #put}; nothing has changed unless the row is stored. */
@@ -77,7 +80,7 @@ final class HistoryStore implements AutoCloseable {
      * compiler.
      */
     static synchronized HistoryStore open(Path folder, ArchiveLimits limits) throws IOException {
-        // Also for java -jar, whose manifest cannot carry these flags.
+        // Set here so that they also apply under java -jar, whose manifest cannot carry these flags.
         System.getProperties().putIfAbsent("chronicle.analytics.disable", "true");
         System.getProperties().putIfAbsent("chronicle.announcer.disable", "true");
         HistoryStore opened = openMaps(folder, limits);
@@ -164,7 +167,7 @@ final class HistoryStore implements AutoCloseable {
         return PutResult.STORED;
     }
 
-    /** Returns the length of the removed row; 0 if the position was empty. */
+    /** Removes the row at the position, and returns its length; 0 if the position was empty. */
     int remove(long position) {
         AllocationId id = idAt(position);
         byte[] value = id == null ? null : value(id);
@@ -220,7 +223,7 @@ final class HistoryStore implements AutoCloseable {
         return (int) crc.getValue();
     }
 
-    /** Null if nothing is kept there. */
+    /** The row at the position; null if nothing is kept there. */
     byte @Nullable [] rowAt(long position) {
         AllocationId id = idAt(position);
         return id == null ? null : row(id);

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * The binary form of an archived allocation: when it was collected (log time, milliseconds, 8 bytes), then the
  * allocation, which begins with its id. Its details follow if it has any: the name of the node, the evaluation, and a
  * byte for the form of its task states and for whether it has optional fields. The fields follow, which exist from
- * level 5 on, and then the task states. As text, those have two indexes and a length, and fill the rest in the format
- * of zlib. Compact states, which exist from level 4 on, are stored as they are. One thread writes; reading is
- * stateless.
+ * level 5 on, and then the task states. Task states in text form have two indexes and a length, and fill the rest in
+ * the format of zlib. Compact states, which exist from level 4 on, are stored as they are. One thread writes; reading
+ * is stateless.
  */
 final class RowCodec {
     private static final int STEP_BYTES = 4_096;
@@ -38,7 +38,7 @@ final class RowCodec {
     private static final int ABSENT = 0;
     private static final int TEXT = 1;
     private static final int COMPACT = 2;
-    /** Added to the form. */
+    /** The flag that is added to the form if the allocation has optional fields. */
     private static final int HAS_FIELDS = 16;
 
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
@@ -62,7 +62,7 @@ final class RowCodec {
         return Arrays.copyOf(buffer.byteArray(), lengthBytes);
     }
 
-    /** Returns the offset after them. */
+    /** Writes the task states, and returns the offset after them. */
     private int putTaskStates(TaskStatesRow tasks) {
         if (tasks.states().isCompact()) {
             PlacementCodecs.TASK_STATES_ROW.put(tasks, out);

@@ -5,7 +5,7 @@ package dev.steppe.archive;
  * that the thread uses, or the next one that it uses while its interrupt flag is set.
  */
 final class Uninterruptibles {
-    /** A thread that is interrupted this often is meant to end. */
+    /** The most attempts; a thread that is interrupted this often is meant to end. */
     private static final int ATTEMPTS_MAX = 10;
 
     private Uninterruptibles() {}

@@ -20,23 +20,26 @@ import org.jspecify.annotations.Nullable;
  * moves to an ordinary backlog when its time has come.
  *
  * @param number unique in the region; the keys of its {@link TaskChunk}s begin with it
- * @param sinceMs log time at which it got its first task, or a timetable its last
+ * @param sinceMs log time at which the backlog got its first task; for a timetable, its latest task
  * @param addedCount how many tasks it has ever had
- * @param firstChunk no earlier chunk exists
- * @param lastChunk gets the next task, unless it is full
+ * @param firstChunk the number below which no chunk exists
+ * @param lastChunk the chunk that gets the next task, unless it is full
  */
 public record Backlog(long number, long sinceMs, int addedCount, int waitingCount, int firstChunk, int lastChunk) {
-    /** The count of its job's group, and the most tasks that it ever has. One plan can place as many. */
+    /**
+     * The count of the group of a backlog's job, and the most tasks that a backlog ever has. One plan can place that
+     * many.
+     */
     public static final int TASKS_MAX = 4_096;
 
-    /** By its job. Deleted by apply. */
+    /** The backlogs, by their jobs. Deleted by apply. */
     public static final KeyValueTable<JobKey, Backlog> TABLE = new KeyValueTable<>(
             "backlog/", KeyCodec.JOB, RowCodec.binary(Backlog::encode, Backlog::decode), KeyValueTable.Owner.none());
 
     private static final byte VERSION = 1;
     private static final int ROW_BYTES = 1 + 2 * Long.BYTES + 4 * Integer.BYTES;
 
-    /** Null if the job holds no tasks, or no more. */
+    /** The backlog of the job; null if the job holds no tasks, or no longer does. */
     public static @Nullable Backlog of(StateReads state, JobKey job) {
         KeyValue row = TABLE.stored(state, job);
         return row == null ? null : TABLE.decode(row);
@@ -48,7 +51,7 @@ public record Backlog(long number, long sinceMs, int addedCount, int waitingCoun
         return backlog == null ? 0 : backlog.waitingCount;
     }
 
-    /** Whether a task waits in a backlog that will have this key once it is a job. */
+    /** Whether a backlog has a waiting task whose job will have this key. */
     public static boolean hasTask(StateReads state, JobKey task) {
         return task.id().startsWith(WaitingTask.PREFIX) && TaskIndex.find(state, task) != null;
     }
@@ -62,7 +65,10 @@ public record Backlog(long number, long sinceMs, int addedCount, int waitingCoun
         return new Backlog(number, newSinceMs, addedCount, waitingCount, firstChunk, lastChunk);
     }
 
-    /** The version, and then the components. Each call of a worker reads and writes the row, so it is no JSON. */
+    /**
+     * Encodes the version, and then the components. The row is binary, not JSON, because each call of a worker reads
+     * and writes it.
+     */
     private static Opaque encode(Backlog backlog) {
         byte[] bytes = new byte[ROW_BYTES];
         ByteBuffer.wrap(bytes)

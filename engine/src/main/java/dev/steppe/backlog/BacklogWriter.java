@@ -39,7 +39,7 @@ public final class BacklogWriter {
         index = new TaskIndex(state, entry.index());
     }
 
-    /** Null unless {@code job} holds tasks, and has not been stopped. */
+    /** A writer for the backlog of {@code job}; null unless the job holds tasks and has not been stopped. */
     public static @Nullable BacklogWriter of(ApplyTx entry, @Nullable JobVersion job) {
         Backlog backlog = job != null && job.spec().holdsTasks() ? Backlog.of(entry.state(), job.key()) : null;
         return job == null || backlog == null ? null : new BacklogWriter(entry, job, backlog);
@@ -145,7 +145,7 @@ public final class BacklogWriter {
     }
 
     /**
-     * What {@link #takeDue} has found.
+     * The result of {@link #takeDue}.
      *
      * @param rows the tasks that it has removed, the earliest first, now without their start times
      * @param nextMs the earliest start time of the other tasks; 0 if there are none
@@ -181,7 +181,7 @@ public final class BacklogWriter {
         return new Due(due, nextMs);
     }
 
-    /** Removes the job with the last of its tasks; returns whether it has. */
+    /** Removes the backlog's job if no task is left; returns whether it did. */
     public boolean removeIfEmpty() {
         if (backlog.waitingCount() > 0) {
             return false;
@@ -199,8 +199,8 @@ public final class BacklogWriter {
     }
 
     /**
-     * The job is as old as the backlog, so that a retry keeps its place in the queue. Null if another job has taken its
-     * key, as the child of a parent may.
+     * Stores the job of a task. The job is as old as the backlog, so that a retry keeps its place in the queue. Null if
+     * another job has taken its key, as the child of a parent may.
      */
     private @Nullable JobVersion toJob(TaskChunk.Row row, TaskChunk.Place place, Job shape) {
         Job spec = row.task().jobLike(shape);
@@ -229,7 +229,7 @@ public final class BacklogWriter {
         }
     }
 
-    /** Ends each change. */
+    /** Stores the backlog and flushes the index; every change ends with this call. */
     private void put(Backlog changed) {
         index.flush();
         backlog = changed;

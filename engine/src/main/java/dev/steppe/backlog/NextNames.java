@@ -19,22 +19,22 @@ import dev.steppe.state.StateReads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next unused name of an array that gets room by hand-overs.
+ * The next unused name of an array that gets capacity through hand-overs.
  *
  * <p>A hand-over must not invalidate the plans in flight, or a busy array would never get a new node. But these plans
- * may have the names that it has taken. So apply {@linkplain #renumber renumbers} them. For example, a planner sees the
- * names up to 9 taken, and places 10 and 11. Meanwhile a hand-over takes 10. The plan then places 11 and 12. A name
- * beyond the count is refused, like that of any plan.
+ * may use the names that the hand-over has taken. So apply {@linkplain #renumber renumbers} them. For example, a
+ * planner sees the names up to 9 taken, and places 10 and 11. Meanwhile a hand-over takes 10. The plan then places 11
+ * and 12. A name beyond the count is refused, like that of any plan.
  *
  * <p>A backlog needs no row: its waiting tasks are the last names of its group.
  *
- * @param jobModifyIndex of the version for which the row holds
+ * @param jobModifyIndex the job modify index of the version for which the row holds
  * @param firstHanded the lowest name that a hand-over may have taken since the last plan
  * @param next this name and all above it have never had an allocation
  * @param handedIndex the entry of the last hand-over
  */
 public record NextNames(long jobModifyIndex, int firstHanded, int next, long handedIndex) {
-    /** By the job, which owns the row. */
+    /** The next names, keyed by the job, which owns the row. */
     public static final KeyValueTable<JobKey, NextNames> TABLE = new KeyValueTable<>(
             "next-names/",
             KeyCodec.JOB,
@@ -52,7 +52,7 @@ public record NextNames(long jobModifyIndex, int firstHanded, int next, long han
                             fields.number("HandedIndex"))),
             (state, job, row) -> !KeyValueTable.isOfJob(state, job, row));
 
-    /** Null unless {@code job} holds tasks, or its version has been named as an heir. */
+    /** The next names of the job; null unless it holds tasks, or its version has been named as an heir. */
     public static @Nullable NextNames of(StateReads state, @Nullable JobVersion job) {
         if (job == null || !hasSeveralNames(job.spec())) {
             return null;
@@ -73,7 +73,7 @@ public record NextNames(long jobModifyIndex, int firstHanded, int next, long han
                 && job.groups().get(0).count() > 1;
     }
 
-    /** For an array without a row. Reads all its allocations. */
+    /** Computes the next names of an array that has no row. Reads all its allocations. */
     public static NextNames read(ApplyTx entry, JobVersion job) {
         int next = 0;
         for (AllocationCursor row = entry.state().cursorOfJob(job.key()); row.next(); ) {
@@ -83,7 +83,10 @@ public record NextNames(long jobModifyIndex, int firstHanded, int next, long han
         return new NextNames(job.indexes().jobModifyIndex(), next, next, 0);
     }
 
-    /** How many allocations of a failure of {@code evaluation} still wait. Hand-overs leave that row as it is. */
+    /**
+     * How many of the allocations that {@code failure} reports as unplaced still wait. Hand-overs do not update the row
+     * of {@code evaluation}.
+     */
     public static int waitingCount(StateReads state, Evaluation evaluation, GroupFailure failure) {
         JobVersion job = state.job(evaluation.job());
         NextNames names = of(state, job);
@@ -128,7 +131,7 @@ public record NextNames(long jobModifyIndex, int firstHanded, int next, long han
     public void storeHandOver(ApplyTx entry, JobVersion job, int count) {
         NextNames after = new NextNames(jobModifyIndex, firstHanded, next + count, count > 0 ? entry.index() : 0);
         if (count > 0 && after.leftCountOf(job) == 0) {
-            // Renumbered, every plan would be refused from now on, also one that fills a name which has become free.
+            // With renumbering, every plan would now be refused, even a plan that fills a name which has become free.
             entry.state().putPlacementIndex(job.key(), entry.index());
             after.storePlan(entry, job, 0);
         } else {
@@ -141,7 +144,7 @@ public record NextNames(long jobModifyIndex, int firstHanded, int next, long han
         NextNames after = new NextNames(jobModifyIndex, Math.max(next, end), Math.max(next, end), handedIndex);
         after.store(entry, job);
         if (firstHanded < next && after.leftCountOf(job) == 0) {
-            // No planner has seen the last name go, so the job would go on waiting.
+            // No planner has seen that the last name is taken, so the job would keep waiting.
             entry.createEvaluation(job, Evaluation.Trigger.QUEUED_ALLOCS, 0, 0);
         }
     }

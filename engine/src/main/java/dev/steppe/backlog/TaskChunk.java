@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  * <p>The bytes are a version, the namespace and the id of the job, and then the name, input, start time and time of
  * submission of each task. A text or an input follows its length in four bytes.
  *
- * @param job that of the backlog
+ * @param job the job of the backlog
  */
 public record TaskChunk(JobKey job, List<Row> rows) {
-    /** By {@link Place#key}. Deleted by apply. */
+    /** The chunks, by {@link Place#key}. Deleted by apply. */
     public static final KeyValueTable<String, TaskChunk> TABLE = new KeyValueTable<>(
             "backlog-tasks/",
             KeyCodec.NAME,
             RowCodec.binary(TaskChunk::encode, TaskChunk::decode),
             KeyValueTable.Owner.none());
 
-    /** What a task takes beside its name and its input, with its entry in the {@link TaskIndex}. */
+    /** The bytes of a task apart from its name and its input, including its entry in the {@link TaskIndex}. */
     public static final int TASK_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES + TaskIndex.ENTRY_BYTES;
 
     /** A chunk of this size gets no further task. */
@@ -48,7 +48,7 @@ public record TaskChunk(JobKey job, List<Row> rows) {
         }
     }
 
-    /** Where a chunk is. */
+    /** The location of a chunk. */
     record Place(long backlogNumber, int chunk) {
         String key() {
             return Long.toString(backlogNumber).concat("-").concat(Integer.toString(chunk));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An instance writes within one entry, and keeps the changes of its current bucket until {@link #flush}.
  */
 public final class TaskIndex {
-    /** By the bucket, in hexadecimal. Deleted by apply. */
+    /** The buckets, by their numbers in hexadecimal. Deleted by apply. */
     public static final KeyValueTable<String, Opaque> TABLE =
             new KeyValueTable<>("backlog-index/", KeyCodec.NAME, RowCodec.BYTES, KeyValueTable.Owner.none());
 
@@ -36,7 +36,7 @@ public final class TaskIndex {
 
     private final StateTx state;
     private final long index;
-    /** The bucket whose first {@link #lengthBytes} are {@link #entries}. */
+    /** The current bucket, whose content is the first {@link #lengthBytes} bytes of {@link #entries}. */
     private int bucket = NO_BUCKET;
 
     private byte[] entries = new byte[0];
@@ -113,7 +113,7 @@ public final class TaskIndex {
                 bucket.getLong(offset + Integer.BYTES), bucket.getShort(offset + Integer.BYTES + Long.BYTES));
     }
 
-    /** A copy. */
+    /** A copy of the bucket's entries. */
     private static byte[] entriesOf(StateReads state, int bucket) {
         KeyValue row = state.keyValue(keyOf(bucket));
         return (row == null ? Opaque.NONE : row.value()).bytes();

@@ -3,7 +3,7 @@
  * and the names of arrays that hand-overs have taken ({@code engine/docs/internals/hand-over.md}).
  *
  * <p>The rows are part of the state, so only the apply agent writes them, through {@code fsm}. Not here: who gets freed
- * room ({@code queue}), and the placement itself ({@code fsm}).
+ * capacity ({@code queue}), and the placement itself ({@code fsm}).
  */
 @NullMarked
 package dev.steppe.backlog;

@@ -58,7 +58,7 @@ final class CollectCodec {
         return command;
     }
 
-    /** Returns the end of the message. */
+    /** Encodes the command, and returns the end of the message. */
     static int encode(Collect command, MutableDirectBuffer buffer, int offset) {
         Cutoffs cutoffs = command.cutoffs();
         CollectEncoder message = new CollectEncoder()

@@ -41,7 +41,10 @@ public final class CommandCodec {
         return scratchWriter.writtenSince(0);
     }
 
-    /** The next submission of this very object is encoded with a copy of {@code body}, a result of {@link #bodyOf}. */
+    /**
+     * Caches {@code body}, a result of {@link #bodyOf}: the next submission of this same object is encoded with a copy
+     * of it.
+     */
     public void keep(Job job, byte[] body, int level) {
         encoder.keep(job, body, level);
     }
@@ -57,15 +60,18 @@ public final class CommandCodec {
      * or group name beyond 65,534 bytes in a plan are a broken invariant: {@code JobRules} and the batching of the
      * proposers prevent them.
      *
-     * @param level of the readers. Nothing is dropped for them: a command that they cannot state gets a newer form,
-     *     which they refuse as unsupported.
+     * @param level the level of the readers. Nothing is dropped for them: a command that their forms cannot express
+     *     gets a newer form, which they refuse as unsupported.
      */
     public int encode(Command command, int level, MutableDirectBuffer buffer, int offset) {
         writer.forLevel(level);
         return write(command, buffer, offset) - offset;
     }
 
-    /** Returns the end of the message. The format of a command writes only the options that have an old form. */
+    /**
+     * Writes the command, and returns the end of the message. The format of a command writes only the options that have
+     * an old form.
+     */
     private int write(Command command, MutableDirectBuffer buffer, int offset) {
         CommandFormat<?> format = CommandFormats.of(command);
         if (command.options().isEmpty() || writer.isUntagged(command)) {
@@ -96,7 +102,7 @@ public final class CommandCodec {
                 : read(templateId, buffer, offset, length);
     }
 
-    /** Returns the code of the {@code RareCommand}, behind which {@link #rare} then stands. */
+    /** Returns the code of the {@code RareCommand}, and leaves {@link #rare} positioned after that code. */
     private int openRare(DirectBuffer buffer, int offset, int length) throws MalformedBytes {
         cursor.block(RareCommandDecoder.BLOCK_LENGTH);
         int headerBytes = MessageHeaderDecoder.ENCODED_LENGTH;

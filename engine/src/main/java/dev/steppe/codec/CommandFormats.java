@@ -46,8 +46,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The format of each type of command. Some have an SBE message of their own. The others, and every new one, share the
- * message {@code RareCommand}: a code, which is never given to another type, and then the fields.
+ * The format of each type of command. Some have an SBE message of their own. The other types, and every new type, share
+ * the message {@code RareCommand}: a code, which is never given to another type, and then the fields.
  */
 public final class CommandFormats {
     // Filled while the constants below are created; look-up only, never iterated.
@@ -467,7 +467,10 @@ public final class CommandFormats {
         return takeRare(in.number(), in);
     }
 
-    /** The code is checked before its fields are read, so that commands never nest deeper. */
+    /**
+     * Reads a command that commits with key-values. The code is checked before its fields are read, so that commands
+     * never nest deeper.
+     */
     private static Command.Combinable takeCombinable(WireReader in) throws MalformedBytes {
         int code = in.number();
         if (!COMBINABLE_CODES.contains(code)) {

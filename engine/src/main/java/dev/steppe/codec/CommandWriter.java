@@ -116,7 +116,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    /** A {@code RareCommand} in one of several forms of a command. */
+    /** Writes a {@code RareCommand} in one of the several forms that a command may have. */
     <T> int rare(int code, ValueCodec.Putter<T> form, T command, MutableDirectBuffer buffer, int offset) {
         RareCommandEncoder message = new RareCommandEncoder().wrapAndApplyHeader(buffer, offset, header);
         form.put(command, values.begin(nested, 0).var(code));
@@ -190,7 +190,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    /** The oldest of the {@link OldReportForms}. */
+    /** Writes a report in the oldest of the {@link OldReportForms}. */
     int reportAllocations(NodeReport command, MutableDirectBuffer buffer, int offset) {
         ReportAllocationsEncoder message = new ReportAllocationsEncoder().wrapAndApplyHeader(buffer, offset, header);
         ReportsEncoder rows =

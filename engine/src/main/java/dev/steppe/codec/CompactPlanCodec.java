@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The binary form of an entry with a plan that concludes its evaluation. Plans that only place allocations, which are
- * most of the log, are stored as differences to the row before: a placement takes about 8 bytes. The others follow
+ * most of the log, are stored as differences to the row before: a placement takes about 8 bytes. The other plans follow
  * together, as {@link PlanCodec} writes them.
  */
 final class CompactPlanCodec {
@@ -39,7 +39,7 @@ final class CompactPlanCodec {
     private final WireCursor nested = new WireCursor();
     private final Last last = new Last();
 
-    /** The values of the plan and the placement before. */
+    /** The values of the previous plan and of the previous placement. */
     private static final class Last {
         private long sequence;
         private long evalIndex;
@@ -57,7 +57,7 @@ final class CompactPlanCodec {
         }
     }
 
-    /** {@code classic}: writes and reads plans that do more than place allocations. */
+    /** Creates a codec; {@code classic} writes and reads the plans that do more than place allocations. */
     CompactPlanCodec(PlanCodec classic) {
         this.classic = classic;
         UnsafeBuffer placeholder = new UnsafeBuffer(new byte[0]);

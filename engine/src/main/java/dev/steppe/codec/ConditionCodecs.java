@@ -11,7 +11,7 @@ final class ConditionCodecs {
     static final ValueCodec<Constraint> CONSTRAINT = ValueCodec.of(
             (constraint, out) -> {
                 out.text(constraint.left());
-                // An operator with another than its default spelling is stored as OTHER, with its text.
+                // An operator that is not in its default spelling is stored as OTHER, with its text.
                 Constraint.Operator operator = constraint.operator();
                 boolean isDefault =
                         constraint.operand().equals(operator.text()) && operator != Constraint.Operator.OTHER;

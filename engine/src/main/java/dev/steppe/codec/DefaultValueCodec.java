@@ -3,7 +3,7 @@ package dev.steppe.codec;
 /** Writes {@code defaultValue} as one byte, and any other value with {@code others}. */
 record DefaultValueCodec<T>(ValueCodec<T> others, T defaultValue) implements ValueCodec<T> {
     @Override
-    @SuppressWarnings("ReferenceEquality") // Mostly it is the same object, whose fields need not be compared.
+    @SuppressWarnings("ReferenceEquality") // The default is mostly the same object, whose fields need not be compared.
     public void put(T value, ValueWriter out) {
         boolean isOther = value != defaultValue && !value.equals(defaultValue);
         out.flag(isOther);

@@ -7,10 +7,10 @@ import java.util.List;
 
 /** The binary form of a dispatch. The time of each child is relative to that of the child before. Stateless. */
 final class DispatchCodec {
-    /** The code of its {@code RareCommand}. */
+    /** The code of the dispatch's {@code RareCommand}. */
     static final int CODE = 100;
 
-    /** Stands in place of the number of children if the command is no batch. */
+    /** Written in place of the number of children if the command is not a batch. */
     private static final int REQUEST = -1;
 
     private static final FieldsCodec FIELDS = FieldsCodec.of(ChildRequest.FIELDS);

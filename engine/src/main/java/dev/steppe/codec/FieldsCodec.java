@@ -102,7 +102,10 @@ public final class FieldsCodec implements ValueCodec<Fields> {
         }
     }
 
-    /** The model knows no {@link MalformedBytes}, so that exception passes through a field's type unchecked. */
+    /**
+     * Lets a field's type read from the wire. The model does not know {@link MalformedBytes}, so that exception is
+     * wrapped in an unchecked one.
+     */
     private record Reader(WireReader in) implements FieldType.Input {
         @Override
         public long var() {

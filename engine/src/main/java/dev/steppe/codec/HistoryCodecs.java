@@ -22,7 +22,7 @@ public final class HistoryCodecs {
     /** The reported states of tasks of several allocations. */
     static final ValueCodec<List<History.Tasks>> REPORTED = TASKS.rows();
 
-    /** In place of the code of a tracker's last attempt: a number of losses follows, and then that code. */
+    /** Written in place of the code of a tracker's last attempt: a number of losses follows, and then that code. */
     private static final int HAS_LOSSES = 63;
 
     private static final ValueCodec<List<History.Attempt>> ATTEMPTS = ValueCodec.<History.Attempt>of(
@@ -65,7 +65,10 @@ public final class HistoryCodecs {
 
     private HistoryCodecs() {}
 
-    /** Four flags. Four unset ones, which no earlier build wrote, announce that the shutdown delay is skipped. */
+    /**
+     * Writes a transition as four flags. If the shutdown delay is skipped, four unset flags come first, which no
+     * earlier build wrote.
+     */
     private static void putTransition(History.Transition transition, ValueWriter out) {
         if (transition.noShutdownDelay()) {
             out.flag(false).flag(false).flag(false).flag(false);

@@ -35,7 +35,7 @@ public final class JobCodec {
         return encode(job, ValueWriter.UNTAGGED_LEVEL, buffer, offset);
     }
 
-    /** The same for a reader of {@code level}. */
+    /** Writes {@code job} for a reader of {@code level}; returns the number of bytes. */
     public int encode(Job job, int level, MutableDirectBuffer buffer, int offset) {
         JobCodecs.JOB.put(job, output.forLevel(level).begin(buffer, offset));
         return output.offset() - offset;
@@ -50,8 +50,8 @@ public final class JobCodec {
 
     /**
      * Hash of the whole spec, equal on every replica: the first 64 bits of the SHA-256 of its binary form, which makes
-     * accidental collisions negligible. That is the form of level 4, so that a job has one hash at all levels, and an
-     * upgrade makes no new version of it. Encodes the groups of a template once.
+     * accidental collisions negligible. The hashed form is that of level 4, so that a job has one hash at all levels,
+     * and an upgrade makes no new version of it. Encodes the groups of a template once.
      */
     public long specHash(Job job) {
         hashedNamespace = null;
@@ -59,7 +59,7 @@ public final class JobCodec {
         return hashOf(writer.offset());
     }
 
-    /** The same for a job that was read from these bytes. */
+    /** The hash of a job that was read from these bytes. */
     public long specHash(Job job, DirectBuffer buffer, int offset, int lengthBytes) {
         if (SpecSettings.areUsedBy(job)) { // Only these jobs have another form at level 5.
             return specHash(job);
@@ -69,7 +69,7 @@ public final class JobCodec {
         return hashOf(lengthBytes);
     }
 
-    /** The same for a job of which {@code rest} has the bytes that follow key and name. */
+    /** The hash of a job whose bytes after key and name are in {@code rest}. */
     @SuppressWarnings("ReferenceEquality") // An equal text only costs its encoding.
     long specHash(Job job, byte[] rest, int restBytes) {
         if (SpecSettings.areUsedBy(job)) {

@@ -174,12 +174,12 @@ public final class JobCodecs {
         return in.takeShared(BasicCodecs.TEXT);
     }
 
-    /** A record keeps such a list as it is, and would copy any other. */
+    /** Makes the codec read immutable lists, which a record keeps as they are; it would copy any other list. */
     private static <T> ValueCodec<List<T>> immutable(ValueCodec<List<T>> codec) {
         return ValueCodec.of(codec::put, in -> List.copyOf(codec.take(in)));
     }
 
-    /** Writes what stands between name and groups. */
+    /** Writes the fields between the name and the groups. */
     static void putBeforeGroups(Job job, ValueWriter out) {
         out.var(job.priority()).flag(job.allAtOnce());
         BasicCodecs.TEXTS.put(job.datacenters(), out);
@@ -204,7 +204,7 @@ public final class JobCodecs {
         ConditionCodecs.skipConstraints(in);
     }
 
-    /** Reads what follows key and name. */
+    /** Reads the fields that follow key and name. */
     static Job takeRest(JobKey key, String name, WireReader in) throws MalformedBytes {
         return new Job(
                 key,

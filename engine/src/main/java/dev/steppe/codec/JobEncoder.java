@@ -10,7 +10,7 @@ import java.util.IdentityHashMap;
  * {@linkplain #keep kept}. Owned by one thread.
  */
 final class JobEncoder {
-    /** Bounds what stays of jobs that never reach the log. */
+    /** Bounds the memory that is held for jobs that never reach the log. */
     private static final int KEPT_MAX_BYTES = 1 << 20;
 
     private final JobTemplateCache<byte[]> encodedGroups = new JobTemplateCache<>();
@@ -19,7 +19,10 @@ final class JobEncoder {
     /** The level for which all remembered bytes were written. */
     private int level = ValueWriter.UNTAGGED_LEVEL;
 
-    /** The next {@link #putRest} of this very object copies {@code rest}, if it writes for {@code restLevel} too. */
+    /**
+     * Caches {@code rest}: the next {@link #putRest} of this same object copies it, if it writes for {@code restLevel}
+     * too.
+     */
     void keep(Job job, byte[] rest, int restLevel) {
         useLevel(restLevel);
         if (keptBytes > KEPT_MAX_BYTES) {
@@ -35,7 +38,7 @@ final class JobEncoder {
         putRest(job, out.text(job.name()));
     }
 
-    /** Writes what follows key and name. */
+    /** Writes the fields that follow key and name. */
     void putRest(Job job, WireWriter out) {
         useLevel(out.level());
         byte[] rest = kept.isEmpty() ? null : kept.remove(job);

@@ -9,15 +9,15 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads jobs. Those that differ from an earlier one only in key, name and meta get its objects for everything else:
- * most jobs of a region come from a few templates, and then cost neither the time to read their groups nor the memory
- * to keep them. Owned by one thread.
+ * Reads jobs. A job that differs from an earlier job only in key, name and meta shares that job's objects for
+ * everything else: most jobs of a region come from a few templates, and then cost neither the time to read their groups
+ * nor the memory to keep them. Owned by one thread.
  */
 final class JobTemplates {
-    /** Where a template may be: at its first place, or at those that differ in the last bits. */
+    /** How many slots a template may be in: its first slot, and those whose numbers differ only in the last bits. */
     private static final int PLACES = 4;
 
-    /** Longer jobs are rarely one of many. */
+    /** The longest job that can become a template. Longer jobs are rarely one of many. */
     static final int BYTES_MAX = 1 << 12;
 
     private static final int TEMPLATES_MAX = 1 << 10;
@@ -33,13 +33,16 @@ final class JobTemplates {
     private final CRC32C checksum = new CRC32C();
     private @Nullable Template[] templates = {};
 
-    /** The {@link #hash} of each template, so that a job like no other loads none of them from memory. */
+    /** The {@link #hash} of each template, so that a job that matches no template loads none from memory. */
     private int[] hashes = {};
 
-    /** By a hash of all its bytes, where the template of a job may be: most jobs then need no search for their meta. */
+    /**
+     * The likely slot of a job's template, by a hash of all the job's bytes. Most jobs then need no search for their
+     * meta.
+     */
     private int[] hints = {};
 
-    /** Of the template that was found or kept last. */
+    /** The slot of the template that was found or kept last. */
     private int latestPlace;
 
     /** A job, and its bytes without key and name, of which the meta takes [{@code metaFrom}, {@code metaTo}). */
@@ -57,7 +60,7 @@ final class JobTemplates {
         }
     }
 
-    /** Forgets all templates when their binary forms exceed {@code keptBytesMax}. */
+    /** Creates a reader that forgets all templates when their binary forms exceed {@code keptBytesMax}. */
     JobTemplates(int keptBytesMax) {
         this.keptBytesMax = keptBytesMax;
     }
@@ -70,7 +73,7 @@ final class JobTemplates {
         return takeRest(key, name, in);
     }
 
-    /** The job of which {@code bytes} has all that follows key and name; {@code in} is a reader for any use. */
+    /** Reads the job whose bytes after key and name are in {@code bytes}; {@code in} is a scratch reader. */
     Job take(JobKey key, String name, ExpandableArrayBuffer bytes, int lengthBytes, WireReader in)
             throws MalformedBytes {
         checksum.reset();
@@ -149,7 +152,10 @@ final class JobTemplates {
         }
     }
 
-    /** Of {@link #rest} without the meta. A checksum, as the processor computes it from the first call on. */
+    /**
+     * The hash of {@link #rest} without the meta. It is a checksum, which the processor computes in hardware from the
+     * first call on.
+     */
     private int hash(int metaFrom, int metaTo, int lengthBytes) {
         checksum.reset();
         checksum.update(rest, 0, metaFrom);

@@ -21,7 +21,7 @@ public final class MalformedBytes extends OperatingFault {
         this.isUnsupported = isUnsupported;
     }
 
-    /** A version, kind or code that this build does not know: a later build may have written it. */
+    /** The exception for a version, kind or code that this build does not know: a later build may have written it. */
     public static MalformedBytes unsupported(String message) {
         return new MalformedBytes(message, true);
     }

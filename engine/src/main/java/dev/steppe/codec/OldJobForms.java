@@ -37,7 +37,7 @@ final class OldJobForms {
 
     private OldJobForms() {}
 
-    /** The readers by code, but for that of {@link #STAGE_WITH_SOURCE}, which is also a part of other commands. */
+    /** The readers by code, except the reader of {@link #STAGE_WITH_SOURCE}, which is also a part of other commands. */
     static Map<Integer, ValueCodec.Taker<Command>> readers() {
         Map<Integer, ValueCodec.Taker<Command>> readers = new TreeMap<>();
         readers.put(SUBMIT_WITH_SOURCE, in -> new Submit(takeWithSource(in)));
@@ -59,7 +59,7 @@ final class OldJobForms {
         return readers;
     }
 
-    /** Whether the old form of a batch can state the command: it gives each job at most a source. */
+    /** Whether the old form of a batch can express the command. That form gives each job at most a source. */
     static boolean canState(Submit batch) {
         for (int i = 0; i < batch.items().size(); i++) {
             if (batch.items().get(i).hasOptions()) {
@@ -96,7 +96,10 @@ final class OldJobForms {
         out.var(item.evalPriority());
     }
 
-    /** The releases refused the priority 0 in this form. The field takes 0 for none, so it gets another invalid one. */
+    /**
+     * Reads a submission with a priority. Earlier releases refused the priority 0 in this form. The field treats 0 as
+     * no priority, so 0 becomes -1, which is refused too.
+     */
     private static Submission takePrioritizedJob(WireReader in) throws MalformedBytes {
         Submission item = takeWithSource(in);
         int priority = in.number();
@@ -120,7 +123,10 @@ final class OldJobForms {
         BasicCodecs.TEXTS.put(item.togetherIds(), out);
     }
 
-    /** Whether an old form can state the command: a batch names each child, and beside a priority "" is no name. */
+    /**
+     * Whether an old form can express the command. A batch must name each child, and the form with a priority treats an
+     * empty name as no name.
+     */
     static boolean canState(Dispatch command) {
         return command.isBatch()
                 ? command.items().stream().allMatch(item -> item.name() != null)

@@ -23,7 +23,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * The forms that reports have below level 5, in the log and on links. A report is written in the first form that can
- * state it. These bytes never change. Stateless, any thread.
+ * express it. These bytes never change. Stateless, any thread.
  *
  * <pre>
  * form                    level   nodes     content
@@ -113,7 +113,7 @@ public final class OldReportForms {
                 && !report.has(ReportItem.TASK_STATES);
     }
 
-    /** Returns the end of the message. */
+    /** Writes the report, and returns the end of the message. */
     static int encode(CommandWriter writer, Report command, MutableDirectBuffer buffer, int offset) {
         boolean hasStates = command.has(ReportItem.TASK_STATES);
         boolean isPlain = !hasStates && !command.has(ReportItem.MESSAGE);
@@ -131,7 +131,7 @@ public final class OldReportForms {
                 : writer.rare(WITH_MESSAGES_CODE, OldReportForms::putWithMessages, report, buffer, offset);
     }
 
-    /** A worker has a message for each status, even if all are empty. */
+    /** Writes a sync. A worker's form has a message for each status, even if all are empty. */
     static void putSync(SyncSession command, ValueWriter out) {
         NodeReport report = command.reported();
         out.text(command.session()).var(command.seenIndex());
@@ -217,7 +217,7 @@ public final class OldReportForms {
         return NodeReport.of(in.text(), takeStatuses(in), STATES.take(in));
     }
 
-    /** The two lists need not be equally long. */
+    /** Reads the statuses and their messages. The two lists need not be equally long. */
     private static List<ReportItem> takeStatuses(WireReader in) throws MalformedBytes {
         List<ReportItem> statuses = STATUSES.take(in);
         List<String> messages = BasicCodecs.TEXTS.take(in);

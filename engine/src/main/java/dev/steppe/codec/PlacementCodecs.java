@@ -46,7 +46,7 @@ public final class PlacementCodecs {
                     in -> new Held.Device(in.text(), in.text(), BasicCodecs.TEXTS.take(in), in.number()))
             .rows();
 
-    /** Stands before the number of ports if named amounts come first. */
+    /** Written before the number of ports if named amounts come first. */
     private static final int HAS_AMOUNTS = -1;
 
     private static final ValueCodec<SortedMap<String, Long>> AMOUNTS = ValueCodec.<Long>of(
@@ -101,7 +101,7 @@ public final class PlacementCodecs {
                             DETAIL.take(in)))
             .rows();
 
-    /** Below level 2 the text in this place of a blockage is always empty. */
+    /** Marks that the age of a blockage follows. Below level 2 the text in this place is always empty. */
     private static final String AGE_FOLLOWS = "since";
 
     /** The capacity changes that would wake a blocked evaluation; one byte if unknown. */
@@ -147,7 +147,7 @@ public final class PlacementCodecs {
     public static final ValueCodec<PackedTaskStates> TASK_STATES =
             ValueCodec.of((states, out) -> out.bytes(states.bytes()), in -> PackedTaskStates.wrap(in.bytes()));
 
-    /** The same with the entries that have stored them. */
+    /** Task states with the indexes of the entries that created and last changed them. */
     public static final ValueCodec<TaskStatesRow> TASK_STATES_ROW = ValueCodec.of(
             (row, out) -> {
                 TASK_STATES.put(row.states(), out);

@@ -147,7 +147,7 @@ record PlanDetailCodec(
         private static final PlaceExtras NONE = new PlaceExtras(false, false, Held.NONE);
     }
 
-    /** Whether {@code plan} has no details, as nearly all. Allocates nothing. */
+    /** Whether {@code plan} has no details, which is true of nearly all plans. Allocates nothing. */
     static boolean isPlain(Plan plan) {
         boolean isPlain = plan.marks().isEmpty()
                 && plan.evictions().isEmpty()

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /**
  * Codecs of reasons ({@code engine/docs/internals/apply-levels.md#new-reasons}). From level 5 on a reason is the
  * negated number of its {@linkplain CodedReason#words() words}, and then the words. For lower levels it is a text in
- * its {@link ReleasedSpelling}, which begins with a length, so a reader tells the forms apart without knowing the
- * level. No reason is the empty text at every level.
+ * its {@link ReleasedSpelling}, which begins with a length, so a reader can distinguish the forms without knowing the
+ * level. An absent reason is the empty text at every level.
  */
 final class ReasonCodecs {
     private ReasonCodecs() {}
@@ -32,7 +32,7 @@ final class ReasonCodecs {
                 in -> isCoded(in) ? takeWords(in) : spelling.parse(in.text()));
     }
 
-    /** A reason of which a released record holds only the spelling. The hash takes that spelling at every level. */
+    /** A reason of which a released record holds only the spelling. The hash uses that spelling at every level. */
     static ValueCodec<String> spelled(ReleasedSpelling spelling) {
         return ValueCodec.of(
                 (text, out) -> {
@@ -46,7 +46,7 @@ final class ReasonCodecs {
                 in -> isCoded(in) ? spelling.spell(takeWords(in)) : in.text());
     }
 
-    /** Counts by reason. The hash takes the released spellings if all reasons have one, so no level changes it. */
+    /** Counts by reason. The hash uses the released spellings if all reasons have one, so no level changes it. */
     static ValueCodec<SortedMap<String, Integer>> counts(ReleasedSpelling spelling) {
         ValueCodec<SortedMap<String, Integer>> byText = BasicCodecs.NUMBER.byName();
         return ValueCodec.of(

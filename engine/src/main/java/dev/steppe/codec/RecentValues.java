@@ -4,7 +4,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets jobs that differ share the small values in which they do not: names, drivers, policies. Each value has one
+ * Lets different jobs share the small values that they have in common: names, drivers, policies. Each value has one
  * place, by a hash of its bytes, and displaces the value that was there. Owned by one {@link WireReader}.
  */
 final class RecentValues {

@@ -58,14 +58,14 @@ final class ReportCodec {
 
     private ReportCodec() {}
 
-    /** Returns the end of the message. */
+    /** Writes the report, and returns the end of the message. */
     static int encode(CommandWriter writer, Report command, MutableDirectBuffer buffer, int offset) {
         return writer.level() < Field.TAGGED_LEVEL && OldReportForms.canState(command)
                 ? OldReportForms.encode(writer, command, buffer, offset)
                 : writer.rare(REPORT_CODE, REPORT::put, command, buffer, offset);
     }
 
-    /** Returns the end of the message. */
+    /** Writes the sync, and returns the end of the message. */
     static int encodeSync(CommandWriter writer, SyncSession command, MutableDirectBuffer buffer, int offset) {
         return writer.level() < Field.TAGGED_LEVEL && OldReportForms.canState(command)
                 ? writer.rare(OldReportForms.SYNC_CODE, OldReportForms::putSync, command, buffer, offset)

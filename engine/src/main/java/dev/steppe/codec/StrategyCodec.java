@@ -5,10 +5,10 @@ import dev.steppe.model.job.RolloutStrategy;
 
 /**
  * Writes the strategy of a rollout so that the values of level 0 keep their bytes: the number of the failure policy
- * also says which parts follow at the end of the record.
+ * also encodes which parts follow at the end of the record.
  */
 final class StrategyCodec {
-    /** A part that the record has: the values of the strategy that release e3bee49 did not know. */
+    /** The bit for the part of the record with the strategy's values that release e3bee49 did not know. */
     private static final int HAS_REST = 1 << 2;
     /** The first bit for a part of the record that contains the strategy. */
     static final int FIRST_PART = 1 << 3;
@@ -17,7 +17,7 @@ final class StrategyCodec {
 
     private StrategyCodec() {}
 
-    /** Writes the number of regions at once and the failure policy; {@code parts} are bits of the caller. */
+    /** Writes the number of parallel regions and the failure policy; {@code parts} are bits of the caller. */
     static void putHead(RolloutStrategy strategy, int parts, ValueWriter out) {
         int policy = EnumCodec.ON_FAILURE.code(strategy.onFailure());
         out.var(strategy.maxParallel()).var(policy | (strategy.isBasic() ? 0 : HAS_REST) | parts);

@@ -21,11 +21,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * bytes have in common with those of the job before: jobs that are submitted together are mostly alike.
  */
 final class SubmissionsCodec {
-    /** Stands before the number of jobs if each job is followed by its source: the form before level 5. */
+    /** Written before the number of jobs if each job is followed by its source: the form before level 5. */
     private static final int HAS_SOURCES = -1;
-    /** Stands there if each job is followed by its fields. Without any field, an entry has neither. */
+    /**
+     * Written before the number of jobs if each job is followed by its fields. An entry without any field has neither
+     * marker.
+     */
     private static final int HAS_FIELDS = -2;
-    /** Stands in place of the number of jobs if the command is no batch, but the request of a job with fields. */
+    /** Written in place of the number of jobs if the command is not a batch, but the request of one job with fields. */
     private static final int REQUEST = -3;
 
     private static final FieldsCodec FIELDS = FieldsCodec.of(Submission.FIELDS);
@@ -66,7 +69,7 @@ final class SubmissionsCodec {
         submitTimeMs = 0;
     }
 
-    /** The job whose bytes are complete is now the one before. */
+    /** Makes the job whose bytes are complete the previous job. */
     private void next(int lengthBytes) {
         ExpandableArrayBuffer older = bytesBefore;
         bytesBefore = bytes;
@@ -191,7 +194,10 @@ final class SubmissionsCodec {
         latestJobs.add(job);
     }
 
-    /** Whether {@link #latestHash} is that of {@code job}: they are asked for in the order in which jobs were read. */
+    /**
+     * Whether {@link #latestHash} is the hash of {@code job}. Hashes are requested in the order in which the jobs were
+     * read.
+     */
     @SuppressWarnings("ReferenceEquality") // An equal job only costs an encoding.
     boolean isNext(Job job) {
         while (nextHash < latestJobs.size() && latestJobs.get(nextHash) != job) {

@@ -63,7 +63,7 @@ public interface ValueCodec<T> {
         return byName(WireReader::text);
     }
 
-    /** The same with another reader of the names. */
+    /** A map by name whose names are read with {@code name}. */
     default ValueCodec<SortedMap<String, T>> byName(Taker<String> name) {
         return of(
                 (rows, out) -> {

@@ -62,7 +62,10 @@ public interface ValueWriter extends FieldType.Output {
         return this;
     }
 
-    /** Whether the values are only hashed. The state hash takes some fields of a row in another order than bytes. */
+    /**
+     * Whether the values are only hashed. The state hash reads some fields of a row in another order than the binary
+     * form has.
+     */
     default boolean isHash() {
         return false;
     }

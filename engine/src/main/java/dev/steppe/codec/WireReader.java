@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads what {@link WireWriter} wrote; never beyond the end, and no count is trusted before its bytes are there. */
 public class WireReader {
-    /** Texts that occur once must not double the memory that a state needs while it is loaded. */
+    /**
+     * Bounds the table of shared texts, so that texts that occur once do not double the memory of a state while it is
+     * loaded.
+     */
     private static final int SHARED_TEXTS_MAX = 1 << 16;
 
     private static final char REPLACEMENT = '\ufffd';
@@ -25,8 +28,9 @@ public class WireReader {
     private DirectBuffer buffer;
 
     /**
-     * Has the bytes [{@code windowFrom}, {@code windowTo}) of the buffer, each {@code windowShift} further on: its own
-     * array, or a copy. Most values take one byte, and an array serves it without a call.
+     * Holds the bytes [{@code windowFrom}, {@code windowTo}) of the buffer, each at its offset plus
+     * {@code windowShift}. It is the buffer's own array, or a copy. Most values take one byte, and an array read needs
+     * no call.
      */
     private byte[] window = copy;
 
@@ -43,7 +47,10 @@ public class WireReader {
         this.buffer = buffer;
     }
 
-    /** Returns equal strings as one object from now on, for readers of rows that stay in memory. Keeps every string. */
+    /**
+     * Returns equal strings as one object from now on, for readers of rows that stay in memory. Retains up to 65,536
+     * strings.
+     */
     public WireReader shareTexts() {
         texts = new HashMap<>();
         return this;

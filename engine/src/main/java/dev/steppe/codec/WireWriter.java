@@ -121,7 +121,10 @@ public class WireWriter implements ValueWriter {
         return isAscii;
     }
 
-    /** The array of the buffer, if it is an expandable one with that much room: it takes a byte without a call. */
+    /**
+     * The array of the buffer, if the buffer is expandable and has that much room; otherwise null. Writing a byte to an
+     * array needs no call.
+     */
     private byte @Nullable [] arrayFor(int lengthBytes) {
         byte[] array = buffer instanceof ExpandableArrayBuffer expandable ? expandable.byteArray() : null;
         return array != null && lengthBytes <= array.length - atOffset ? array : null;
@@ -130,7 +133,7 @@ public class WireWriter implements ValueWriter {
     @Override
     public WireWriter bytes(byte[] value) {
         var(value.length);
-        return value.length == 0 ? this : append(value); // A job has several empty values, and a copy is a call.
+        return value.length == 0 ? this : append(value); // A job has several empty values; this saves a call for each.
     }
 
     /** Bytes that are encoded already. */
@@ -159,7 +162,7 @@ public class WireWriter implements ValueWriter {
         return text(value.name());
     }
 
-    /** Bytes that another codec wrote at {@link #offset()} plus four. */
+    /** Writes the length of, and moves past, the bytes that another codec wrote at {@link #offset()} plus four. */
     public WireWriter nested(int lengthBytes) {
         i32(lengthBytes);
         atOffset += lengthBytes;

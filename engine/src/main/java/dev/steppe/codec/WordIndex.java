@@ -20,7 +20,7 @@ final class WordIndex {
     /** Open addressing; a slot has the hash of a word and, below it, its position plus 1. */
     private long[] slots = new long[2 * words.length];
 
-    /** By position. */
+    /** The slot of each word, by its position. */
     private int[] slotOfWord = new int[words.length];
 
     void clear() {

@@ -2,7 +2,7 @@ package dev.steppe.codec;
 
 /**
  * The names in one entry. A name takes one byte if it is that of the row before, few if it came earlier, and otherwise
- * leaves out what it has in common with the last new one: most names are numbered. Reused for writing and for reading,
+ * leaves out what it has in common with the last new name: most names are numbered. Reused for writing and for reading,
  * one entry at a time.
  */
 final class WordTable {
@@ -40,7 +40,7 @@ final class WordTable {
         latest = word;
     }
 
-    /** Reads the next word; refuses one that {@link #put} would write otherwise. */
+    /** Reads the next word; refuses a word that {@link #put} would have written differently. */
     String take(WireReader in) throws MalformedBytes {
         long code = in.var();
         if (code == SAME) {

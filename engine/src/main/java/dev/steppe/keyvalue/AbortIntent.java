@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * An operator's abort of a rollout that one other region has not confirmed yet. The region that received the abort has
  * the row, and its leader deletes it.
  *
- * @param version of the job in that rollout
- * @param tokenHash of the secret of the global token that ordered the abort; empty if there was none
+ * @param version the version of the job in that rollout
+ * @param tokenHash the hash of the secret of the global token that ordered the abort; empty if there was none
  */
 public record AbortIntent(long version, String tokenHash) {
     /** The region that is to fail its deployment of the rollout. */

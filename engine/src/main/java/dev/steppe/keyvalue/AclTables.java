@@ -28,18 +28,18 @@ public final class AclTables {
     /** The default retention of a token after its expiry. */
     public static final long EXPIRED_TOKEN_AGE_MS = 3_600_000;
 
-    /** What the keys of all these tables begin with. */
+    /** The prefix of the keys of all these tables. */
     public static final String PREFIX = "acl/";
 
-    /** By name. */
+    /** The policies, by name. */
     public static final KeyValueTable<String, AclPolicy> POLICIES =
             table("policy/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::policy));
 
-    /** By ID. */
+    /** The roles, by ID. */
     public static final KeyValueTable<String, AclRole> ROLES =
             table("role/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::role));
 
-    /** By accessor. */
+    /** The tokens, by accessor. */
     public static final KeyValueTable<String, AclToken> TOKENS =
             table("token/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::token));
 
@@ -55,7 +55,7 @@ public final class AclTables {
                     timeMs -> new JsonFields().put("ExpirationTimeMs", timeMs.longValue()),
                     fields -> fields.number("ExpirationTimeMs")));
 
-    /** By the hash of the one-time secret. */
+    /** The one-time tokens, by the hash of the one-time secret. */
     public static final KeyValueTable<String, OneTimeToken> ONE_TIME_TOKENS =
             table("one-time/", KeyCodec.NAME, RowCodec.json(1, AclTables::fields, AclTables::oneTimeToken));
 
@@ -65,10 +65,10 @@ public final class AclTables {
     /** One row without a value: the region uses ACLs. Only apply writes it, with every other key of {@link #PREFIX}. */
     public static final KeyValueTable<String, Opaque> ENABLED = table("enabled", KeyCodec.SINGLE, RowCodec.BYTES);
 
-    /** How the agent of a client receives a verified identity. No row has this form. */
+    /** The encoding in which the agent of a client receives a verified identity. No row has this form. */
     public static final RowCodec<WorkloadIdentity> WORKLOADS = RowCodec.json(1, AclTables::fields, AclTables::workload);
 
-    /** Built once, as every request reads it. */
+    /** The key of the marker, built once, as every request reads it. */
     private static final String ENABLED_KEY = ENABLED.storedKey("");
 
     private AclTables() {}
@@ -86,7 +86,10 @@ public final class AclTables {
         return token != null && token.secretHash().equals(secretHash) ? rights : Rights.UNKNOWN;
     }
 
-    /** The rights of a token, regardless of expiry. An unreadable row may have denied something, so it leaves none. */
+    /**
+     * The rights of a token, regardless of expiry. An unreadable row may have denied something, so the token then has
+     * no rights.
+     */
     public static Rights rightsOfAccessor(StateReads state, String accessorId) {
         try {
             KeyValue row = marker(state) == null ? null : TOKENS.stored(state, accessorId);
@@ -132,7 +135,10 @@ public final class AclTables {
         return missing(POLICIES, state, role.policies(), "cannot find policy ");
     }
 
-    /** The same for the roles of a token, which may name policies that are yet to be written. */
+    /**
+     * Why an operator may not store the token; empty if all its roles exist. A token may name policies that are yet to
+     * be written.
+     */
     public static String missingRole(StateReads state, AclToken.Spec token) {
         return missing(ROLES, state, token.roleIds(), "cannot find role ");
     }

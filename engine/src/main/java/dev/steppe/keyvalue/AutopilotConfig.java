@@ -7,7 +7,7 @@ import dev.steppe.state.StateReads;
  *
  * @param removesDead whether the leader removes servers that are gone
  * @param silentMax a server that was silent for longer is not healthy; a duration such as {@code 2s}
- * @param missingMaxCount nor is a server that lacks more entries of the log
+ * @param missingMaxCount a server that lacks more entries of the log is not healthy
  * @param votersMinCount the leader removes no voter from a region that would then have fewer
  * @param stabilization how long a new server receives the log before it votes; a duration
  */
@@ -18,7 +18,7 @@ public record AutopilotConfig(
         int votersMinCount,
         String stabilization,
         Unsupported unsupported) {
-    /** Of a region without the row. */
+    /** The configuration of a region without the row. */
     public static final AutopilotConfig DEFAULT =
             new AutopilotConfig(false, "2s", 10_000, 0, "0s", new Unsupported(false, false, false));
 

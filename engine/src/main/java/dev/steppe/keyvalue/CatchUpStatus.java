@@ -25,13 +25,15 @@ public record CatchUpStatus(long deploymentId, Phase phase) {
         }
     }
 
-    /** Stored by name. */
+    /** The phase of a catch-up; stored by name. */
     public enum Phase {
         /** Nothing is known to hinder the catch-up. A region without a row is in this phase. */
         LAGGING,
         /** The region has not responded, and is not known to have the version. */
         UNREACHABLE,
-        /** The region keeps another version: it has a version of its own, or cannot take the version of the rollout. */
+        /**
+         * The region keeps another version: it has a version of its own, or cannot accept the version of the rollout.
+         */
         DIVERGED,
         /** The deployment of the catch-up has failed there, or was cancelled. */
         FAILED,

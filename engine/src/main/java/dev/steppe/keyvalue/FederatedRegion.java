@@ -8,12 +8,12 @@ import java.util.List;
  *
  * @param version grows whenever the cluster changes {@code servers} or {@code hasJoined}
  * @param servers the voters, by member id
- * @param hasJoined whether the region has taken part in a join, on either side. Two regions that have not are federated
- *     only by their configurations
+ * @param hasJoined whether the region has taken part in a join, on either side. Two regions that have never joined are
+ *     federated only by their configurations
  */
 public record FederatedRegion(
         String name, Identity identity, Standing standing, long version, List<Server> servers, boolean hasJoined) {
-    /** By name; the own region has a row as soon as it knows another. */
+    /** The regions, by name. The local region has a row as soon as it knows another region. */
     public static final KeyValueTable<String, FederatedRegion> TABLE = new KeyValueTable<>(
             "region/",
             KeyCodec.NAME,
@@ -21,14 +21,15 @@ public record FederatedRegion(
             KeyValueTable.Owner.none());
 
     /**
-     * Distinguishes clusters with the same name, which the id of a Raft group does not: it follows from the name.
+     * Distinguishes clusters with the same name, which the id of a Raft group cannot do, since that id is derived from
+     * the name.
      *
      * @param id random, and drawn again after a restore
      * @param lineage the first id, which restores keep
-     * @param groupId of the Raft group that drew {@code id}
+     * @param groupId the id of the Raft group that drew {@code id}
      */
     public record Identity(long id, long lineage, long groupId) {
-        /** Of a region that has never described itself. */
+        /** The identity of a region that has never described itself. */
         public static final Identity UNKNOWN = new Identity(0, 0, 0);
     }
 
@@ -40,7 +41,7 @@ public record FederatedRegion(
      * @param succession grows when another cluster takes the name over
      */
     public record Standing(long admission, boolean hasLeft, long succession) {
-        /** Of a new region. */
+        /** The standing of a new region. */
         public static final Standing FIRST = new Standing(0, false, 0);
 
         public boolean overrides(Standing other) {
@@ -59,7 +60,7 @@ public record FederatedRegion(
             return new Standing(admission, true, succession);
         }
 
-        /** Of the cluster that takes the name over. */
+        /** The standing of the cluster that takes the name over. */
         public Standing succeeded() {
             return new Standing(admission, hasLeft, succession + 1);
         }
@@ -101,7 +102,7 @@ public record FederatedRegion(
         return new FederatedRegion(name, identity, newStanding, version, servers, hasJoined);
     }
 
-    /** The next version. */
+    /** The next version of the row, with these servers. */
     public FederatedRegion withServers(List<Server> newServers) {
         return new FederatedRegion(name, identity, standing, version + 1, newServers, hasJoined);
     }

@@ -7,27 +7,28 @@ import java.util.TreeSet;
 /**
  * What the authoritative region knows of a region that pulls from it. Its leader writes the row.
  *
- * @param index the region has carried out the {@link ReplicationStatus#WITHDRAWALS} up to this entry, except for
- * @param withheld these, by {@code KIND/NAME}
+ * @param index the region has carried out the {@link ReplicationStatus#WITHDRAWALS} up to this entry, except for the
+ *     withheld ones
+ * @param withheld the withdrawals that the region has not carried out, by {@code KIND/NAME}
  */
 public record FollowerProgress(State state, long index, List<String> withheld) {
-    /** By region. */
+    /** The progress of each follower, by region. */
     public static final KeyValueTable<String, FollowerProgress> TABLE = new KeyValueTable<>(
             "replication/follower/",
             KeyCodec.NAME,
             RowCodec.json(1, FollowerProgress::fields, FollowerProgress::of),
             KeyValueTable.Owner.none());
 
-    /** Of a region without a row. */
+    /** The progress of a region without a row. */
     public static final FollowerProgress NONE = new FollowerProgress(State.UNKNOWN, 0, List.of());
 
     /** How the region follows. */
     public enum State {
-        /** It has never pulled, or is of a release that reports only what it has received. */
+        /** The region has never pulled, or runs a release that reports only what it has received. */
         UNKNOWN,
         FOLLOWING,
         DIVERGED,
-        /** It has stopped pulling. */
+        /** The region has stopped pulling. */
         UNREACHABLE
     }
 

@@ -11,15 +11,15 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that a version of a job was made of.
+ * The file that a version of a job was parsed from.
  *
- * @param text of the file
+ * @param text the content of the file
  * @param format {@code hcl2} or {@code json}
  * @param variableFlags values that were given on the command line, by name
  * @param variables text of the files with further values
  */
 public record JobSource(String text, String format, SortedMap<String, String> variableFlags, String variables) {
-    /** By the version, which owns the row while it is staged or kept. */
+    /** The sources, keyed by version, which owns the row while it is staged or kept. */
     public static final KeyValueTable<Key, JobSource> TABLE = new KeyValueTable<>(
             "submission/",
             new KeyCodec<>(key -> KeyCodec.ofJob(key.job()) + key.version(), Key::parse),
@@ -51,7 +51,10 @@ public record JobSource(String text, String format, SortedMap<String, String> va
         return state.keyValues(TABLE.prefix() + KeyCodec.ofJob(job), "", Integer.MAX_VALUE);
     }
 
-    /** A row that is older than its job was written for a purged job of the same name. */
+    /**
+     * Whether a staged or kept version owns the row. A row that is older than its job was written for a purged job of
+     * the same name.
+     */
     private static boolean isOwned(StateReads state, Key key, KeyValue row) {
         for (StagedSpec staged = state.staged(key.job()); staged != null; staged = staged.covered()) {
             if (staged.version() == key.version()) {

@@ -107,7 +107,7 @@ public final class JsonFields {
                 .toList();
     }
 
-    /** Null is written as JSON's null. */
+    /** Sets a text field; null is written as JSON's null. */
     public JsonFields put(String name, @Nullable String text) {
         return set(name, text == null ? NULL : new Value(JsonToken.VALUE_STRING, text));
     }

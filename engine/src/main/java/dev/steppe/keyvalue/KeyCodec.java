@@ -31,7 +31,7 @@ public final class KeyCodec<K> {
         return encoder.apply(key);
     }
 
-    /** Null unless {@link #encode} yields {@code text} for some key. */
+    /** The key with this text; null unless {@link #encode} yields {@code text} for some key. */
     @Nullable
     K decode(String text) {
         K key = decoder.apply(text);
@@ -52,7 +52,7 @@ public final class KeyCodec<K> {
                 : new JobKey(unescaped(text.substring(0, first)), unescaped(text.substring(first + 1, second)));
     }
 
-    /** The decimal number; -1 if the text is none. */
+    /** The decimal number; -1 if the text is not a number. */
     static long numberOf(String text) {
         try {
             return Long.parseLong(text);

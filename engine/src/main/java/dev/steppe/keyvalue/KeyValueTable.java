@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <K> what identifies a row
  * @param <V> what a row holds
- * @param prefix what all keys begin with; no prefix of another table
+ * @param prefix what all keys begin with; not a prefix of another table's prefix
  * @param keys maps what follows the prefix
  * @param owner decides when the garbage collector removes a row
  */
@@ -31,7 +31,7 @@ public record KeyValueTable<K, V>(String prefix, KeyCodec<K> keys, RowCodec<V> v
         /** Whether {@code row} belongs to nothing any more. Once true, it stays true until the row is written again. */
         boolean isGone(StateReads state, K key, KeyValue row);
 
-        /** Rows stay until somebody deletes them. */
+        /** The owner of rows that stay until somebody deletes them. */
         static <K> Owner<K> none() {
             return (state, key, row) -> false;
         }

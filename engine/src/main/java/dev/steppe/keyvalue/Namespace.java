@@ -8,8 +8,8 @@ import java.util.TreeMap;
 /**
  * What operators declared about a namespace.
  *
- * @param drivers that its tasks may use
- * @param networkModes that its groups may use
+ * @param drivers the drivers that its tasks may use
+ * @param networkModes the network modes that its groups may use
  */
 public record Namespace(String description, AllowList drivers, AllowList networkModes, SortedMap<String, String> meta) {
     /** The namespace that always exists. */
@@ -18,7 +18,7 @@ public record Namespace(String description, AllowList drivers, AllowList network
     /** A namespace that allows everything. */
     public static final Namespace UNRESTRICTED = new Namespace("", AllowList.ALL, AllowList.ALL, new TreeMap<>());
 
-    /** By name. */
+    /** The namespaces, by name. */
     public static final KeyValueTable<String, Namespace> TABLE = new KeyValueTable<>(
             "namespace/",
             KeyCodec.NAME,

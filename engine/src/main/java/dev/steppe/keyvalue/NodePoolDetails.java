@@ -7,12 +7,12 @@ import dev.steppe.state.StateReads;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What scheduling does not need of a stored node pool. */
+/** The properties of a stored node pool that scheduling does not need. */
 public record NodePoolDetails(SortedMap<String, String> meta) {
-    /** Of a pool without a row. */
+    /** The details of a pool without a row. */
     public static final NodePoolDetails NONE = new NodePoolDetails(new TreeMap<>());
 
-    /** By the name of the pool, which owns the row. */
+    /** The details, keyed by the name of the pool, which owns the row. */
     public static final KeyValueTable<String, NodePoolDetails> TABLE = new KeyValueTable<>(
             "node-pool/",
             KeyCodec.NAME,
@@ -27,7 +27,10 @@ public record NodePoolDetails(SortedMap<String, String> meta) {
         meta = Required.map("NodePoolDetails.meta", meta);
     }
 
-    /** Where commands do not commit together, the row is written before its pool. */
+    /**
+     * Whether the pool is gone. Always false at levels where commands do not commit together, since the row is then
+     * written before its pool.
+     */
     public static boolean isOwnerGone(StateReads state, String name, KeyValue row) {
         return state.follows(ApplyRule.COMMANDS_COMMIT_TOGETHER)
                 && state.pools().stream().noneMatch(pool -> pool.name().equals(name));

@@ -24,7 +24,7 @@ public record Quota(String description, QuotaLimit limit, SortedMap<String, Quot
     private static final String PREFIX = "quota/";
     private static final int NAME_MAX_CHARS = 128;
 
-    /** By name. */
+    /** The quotas, by name. */
     public static final KeyValueTable<String, Quota> TABLE = new KeyValueTable<>(
             PREFIX + "spec/",
             KeyCodec.NAME,
@@ -35,7 +35,7 @@ public record Quota(String description, QuotaLimit limit, SortedMap<String, Quot
     public static final KeyValueTable<String, String> ASSIGNMENTS = new KeyValueTable<>(
             QuotaAccounts.ASSIGNMENT_PREFIX, KeyCodec.NAME, RowCodec.TEXT, KeyValueTable.Owner.none());
 
-    /** Of a row that cannot be read. */
+    /** The limit of a quota whose row cannot be read. */
     private static final QuotaLimit NOTHING_ALLOWED = QuotaLimit.of(QuotaLimit.NONE_ALLOWED, QuotaLimit.NONE_ALLOWED);
 
     /** Takes an ordered copy. */
@@ -60,7 +60,7 @@ public record Quota(String description, QuotaLimit limit, SortedMap<String, Quot
         return name;
     }
 
-    /** What a plan for the namespace may take in {@code view}; null if the namespace has no quota. */
+    /** The budget that a plan for the namespace may use in {@code view}; null if the namespace has no quota. */
     public static @Nullable QuotaBudget budgetOf(VerifyView view, String namespace) {
         String name = view.quotaOf(namespace);
         return name == null ? null : new QuotaBudget(name, limitOf(view, name), view.quotaUsage(name));

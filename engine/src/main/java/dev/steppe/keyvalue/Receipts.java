@@ -12,10 +12,12 @@ public final class Receipts {
     public static final KeyValueTable<String, Opaque> TABLE =
             new KeyValueTable<>("receipt/", KeyCodec.NAME, RowCodec.BYTES, KeyValueTable.Owner.none());
 
-    /** A write is refused when its time is further from a server's clock. */
+    /** A write is refused if its time differs from a server's clock by more than this. */
     public static final long VALID_MS = 5 * 60_000;
 
-    /** The margin beyond {@link #VALID_MS} allows for clocks that differ within the region. */
+    /**
+     * How long a receipt is kept. The margin beyond {@link #VALID_MS} allows for clocks that differ within the region.
+     */
     public static final long KEPT_MS = 2 * VALID_MS;
 
     private Receipts() {}

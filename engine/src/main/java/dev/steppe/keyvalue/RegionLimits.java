@@ -37,7 +37,7 @@ public final class RegionLimits {
         return new Command.WriteKeyValues(List.of(TABLE.delete(name, Command.ANY_INDEX)));
     }
 
-    /** 0 if the limit does not exist, or cannot be read. */
+    /** The amount of the limit; 0 if the limit does not exist, or cannot be read. */
     public static long amountOf(VerifyView view, String name) {
         KeyValue row = view.keyValue(TABLE.storedKey(name));
         try {
@@ -53,18 +53,18 @@ public final class RegionLimits {
         return QuotaLimit.NONE.withAmount(name, amount <= 0 ? QuotaLimit.NONE_ALLOWED : amount);
     }
 
-    /** What a plan may take of one limit in {@code view}. */
+    /** The budget that a plan may use of one limit in {@code view}. */
     public static QuotaBudget budgetOf(VerifyView view, String name) {
         return new QuotaBudget(
                 name, limitOf(view, name), usageOf(name, view.limitUsage().get(name)));
     }
 
-    /** So much of one limit, for its {@linkplain #budgetOf budget}. */
+    /** The usage of {@code amount} of one limit, for its {@linkplain #budgetOf budget}. */
     public static Usage usageOf(String name, long amount) {
         return Usage.NONE.with(NamedAmounts.of(name, amount));
     }
 
-    /** What no allocation holds of the limits that {@code need} names. */
+    /** The free amounts of the limits that {@code need} names. */
     public static NamedAmounts freeFor(NamedAmounts need, VerifyView view) {
         NamedAmounts free = NamedAmounts.NONE;
         for (int i = 0; i < need.size(); i++) {

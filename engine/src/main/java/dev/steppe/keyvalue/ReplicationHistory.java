@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The versions of the replicated objects that an authoritative region has published. A restore takes this row back with
- * the objects, and the next version begins a new epoch. So a version that the restore has undone is never part of the
- * history again, whatever indexes the log reaches.
+ * The versions of the replicated objects that an authoritative region has published. A restore rolls this row back
+ * together with the objects, and the next version begins a new epoch. So a version that the restore has undone is never
+ * part of the history again, whatever indexes the log reaches.
  *
  * <p>An epoch is a run of versions by one leader, with a random ID. A follower whose version is not in the history has
- * diverged. So has one that was away for more than 128 epochs. A follower that has a history was authoritative: it
- * marks all its objects as copies, deletes the history, and has diverged too.
+ * diverged. So has a follower that was away for more than 128 epochs. A follower that has a history was authoritative:
+ * it marks all its objects as copies, deletes the history, and has diverged too.
  *
  * @param epochs the last version of each epoch, oldest first; at least one
- * @param hash of the objects in the newest version
+ * @param hash the hash of the objects in the newest version
  */
 public record ReplicationHistory(List<Version> epochs, long hash) {
     /** One row, whose key is the empty text. */
@@ -29,7 +29,7 @@ public record ReplicationHistory(List<Version> epochs, long hash) {
      * A version of the replicated objects.
      *
      * @param epoch a random number, shared by consecutive versions of one leader
-     * @param index of the authoritative region's log
+     * @param index an index of the authoritative region's log
      */
     public record Version(long epoch, long index) {
         /** Before the first version; part of every history. */
@@ -68,7 +68,7 @@ public record ReplicationHistory(List<Version> epochs, long hash) {
                 || epochs.stream().anyMatch(last -> last.epoch == version.epoch && last.index >= version.index);
     }
 
-    /** With one more version; forgets the oldest epoch if there are too many. */
+    /** This history with one more version; forgets the oldest epoch if there are too many. */
     public ReplicationHistory followedBy(Version version, long newHash) {
         List<Version> newEpochs = new ArrayList<>(epochs);
         newEpochs.removeIf(last -> last.epoch == version.epoch);

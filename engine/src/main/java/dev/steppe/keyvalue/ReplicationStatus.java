@@ -17,7 +17,7 @@ import java.util.SortedMap;
  */
 public record ReplicationStatus(
         Phase phase, Version accepted, Version offered, String error, SortedMap<String, String> differences) {
-    /** Of a region without a row. */
+    /** The status of a region without a row. */
     public static final ReplicationStatus INITIAL =
             new ReplicationStatus(Phase.FOLLOWING, Version.NONE, Version.NONE, "", Collections.emptySortedMap());
 
@@ -32,7 +32,7 @@ public record ReplicationStatus(
     public static final KeyValueTable<String, Opaque> COMPLETED =
             new KeyValueTable<>("replication/completed", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
 
-    /** A row without a value for each copy, by {@code KIND/NAME}. An object without one is the region's own. */
+    /** A row without a value for each copy, by {@code KIND/NAME}. An object without such a row is the region's own. */
     public static final KeyValueTable<String, Opaque> COPIES =
             new KeyValueTable<>("replication/copy/", KeyCodec.NAME, RowCodec.BYTES, KeyValueTable.Owner.none());
 
@@ -46,7 +46,9 @@ public record ReplicationStatus(
             RowCodec.TEXT,
             (state, accessorId, row) -> AclTables.TOMBSTONES.stored(state, accessorId) == null);
 
-    /** What has become of the region's own policies, roles and tokens that were in the way, by {@code KIND/NAME}. */
+    /**
+     * What happened to the region's own policies, roles and tokens that conflicted with a copy, by {@code KIND/NAME}.
+     */
     public static final KeyValueTable<String, String> CONFLICTS =
             new KeyValueTable<>("replication/conflict/", KeyCodec.NAME, RowCodec.TEXT, KeyValueTable.Owner.none());
 
@@ -80,7 +82,10 @@ public record ReplicationStatus(
         differences = Required.map("ReplicationStatus.differences", differences);
     }
 
-    /** The status of a region. With an unreadable row it has diverged, as nothing tells what it has copied. */
+    /**
+     * The status of a region. If the row is unreadable, the region counts as diverged, since it is unknown what it has
+     * copied.
+     */
     public static ReplicationStatus in(StateReads state) {
         try {
             return TABLE.valueOr(state, "", INITIAL);
@@ -89,17 +94,17 @@ public record ReplicationStatus(
         }
     }
 
-    /** With another phase and other versions. */
+    /** A copy with another phase and other versions. */
     public ReplicationStatus at(Phase newPhase, Version newAccepted, Version newOffered) {
         return new ReplicationStatus(newPhase, newAccepted, newOffered, error, differences);
     }
 
-    /** With another error. */
+    /** A copy with another error. */
     public ReplicationStatus withError(String newError) {
         return new ReplicationStatus(phase, accepted, offered, newError, differences);
     }
 
-    /** With other differences. */
+    /** A copy with other differences. */
     public ReplicationStatus withDifferences(SortedMap<String, String> newDifferences) {
         return new ReplicationStatus(phase, accepted, offered, error, newDifferences);
     }

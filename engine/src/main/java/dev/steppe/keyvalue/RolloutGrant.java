@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The record that a token has staged a version here. It outlives the token, so that the rollout does too.
  *
  * @param coordinator the region that received the submission, which need not be a region of the job
- * @param tokenHash of the secret of that token; sent along when a former region is to drop the job
+ * @param tokenHash the hash of the secret of that token; sent along when a former region is to drop the job
  */
 public record RolloutGrant(String coordinator, String tokenHash) {
-    /** By the staged version, whose deployment owns the row. */
+    /** The grants, keyed by the staged version, whose deployment owns the row. */
     public static final KeyValueTable<JobSource.Key, RolloutGrant> TABLE = new KeyValueTable<>(
             "rollout-grant/",
             JobSource.TABLE.keys(),

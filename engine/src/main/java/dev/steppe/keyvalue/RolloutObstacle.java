@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param regions in the order of their names
  */
 public record RolloutObstacle(long deploymentId, List<String> regions) {
-    /** By the job, whose deployments own the row. */
+    /** The obstacles, keyed by the job, whose deployments own the row. */
     public static final KeyValueTable<JobKey, RolloutObstacle> TABLE = new KeyValueTable<>(
             "rollout-obstacle/",
             KeyCodec.JOB,

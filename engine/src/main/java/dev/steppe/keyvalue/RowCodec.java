@@ -17,7 +17,7 @@ public final class RowCodec<V> {
     /** Bytes whose format and version belong to their writer. */
     public static final RowCodec<Opaque> BYTES = new RowCodec<>(bytes -> bytes, bytes -> bytes);
 
-    /** Absent at version 1. */
+    /** The name of the field with the version, which is absent at version 1. */
     private static final String VERSION = "$version";
 
     private final Function<V, Opaque> encoder;
@@ -31,7 +31,8 @@ public final class RowCodec<V> {
     /**
      * A JSON object. Unknown fields are ignored, so an optional field needs no new version.
      *
-     * @param version the one that is written; later ones are unreadable, and {@code reader} must accept earlier ones
+     * @param version the version that is written; later versions are unreadable, and {@code reader} must accept earlier
+     *     ones
      */
     public static <V> RowCodec<V> json(int version, Function<V, JsonFields> writer, Function<JsonFields, V> reader) {
         return new RowCodec<>(
@@ -55,7 +56,10 @@ public final class RowCodec<V> {
         return new RowCodec<>(encoder, decoder);
     }
 
-    /** The same for immutable values that plans or submissions read: equal bytes are mostly decoded only once. */
+    /**
+     * This codec with a cache, for immutable values that plans or submissions read: equal bytes are mostly decoded only
+     * once.
+     */
     public RowCodec<V> remembering() {
         return new RowCodec<>(encoder, new CachingDecoder<>(decoder));
     }
@@ -65,7 +69,7 @@ public final class RowCodec<V> {
         return encoder.apply(value);
     }
 
-    /** Throws {@link IllegalArgumentException} with the reason if the bytes are no value. */
+    /** Decodes a value. Throws {@link IllegalArgumentException} with the reason if the bytes are not a valid value. */
     public V decode(Opaque bytes) {
         return decoder.apply(bytes);
     }

@@ -24,11 +24,11 @@ public record ScalingEvent(
      * @param publicEvalId empty = none, or known by number
      */
     public record Effect(long index, long evalId, String publicEvalId) {
-        /** Of an event that is not stored yet. */
+        /** The effect of an event that is not stored yet. */
         public static final Effect NONE = new Effect(0, 0, "");
     }
 
-    /** The same event after it was carried out on a group of {@code countBefore}. */
+    /** A copy of the event after it was carried out on a group whose count was {@code countBefore}. */
     public ScalingEvent applied(int countBefore, Effect newEffect) {
         return new ScalingEvent(count, countBefore, isError, message, metaJson, timeNs, newEffect);
     }

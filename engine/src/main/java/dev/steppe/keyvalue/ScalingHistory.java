@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  * @param groups the events of each group, newest first
  */
 public record ScalingHistory(SortedMap<String, List<ScalingEvent>> groups) {
-    /** Of a job that nobody has scaled. */
+    /** The history of a job that nobody has scaled. */
     public static final ScalingHistory EMPTY = new ScalingHistory(new TreeMap<>());
 
-    /** By the job, which owns the row. */
+    /** The histories, keyed by the job, which owns the row. */
     public static final KeyValueTable<JobKey, ScalingHistory> TABLE = new KeyValueTable<>(
             "scaling/",
             KeyCodec.JOB,
             RowCodec.json(1, ScalingHistory::fields, ScalingHistory::of),
             (state, job, row) -> !KeyValueTable.isOfJob(state, job, row));
 
-    /** Of one group. */
+    /** The most events that are kept for one group. */
     private static final int EVENTS_MAX_COUNT = 20;
-    /** Above it, fewer events are kept. */
+    /** If the row would exceed this size, fewer events are kept. */
     private static final int ROW_MAX_BYTES = 500_000;
 
     /** Takes an ordered copy. */

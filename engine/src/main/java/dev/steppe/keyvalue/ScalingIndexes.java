@@ -15,19 +15,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * When the scaling policies of a job's current version appeared and last changed. Scaling creates versions, so the
- * versions that would tell are soon dropped.
+ * versions that would show this are soon dropped.
  *
- * @param groups those with a {@code scaling} block, by name
+ * @param groups the groups with a {@code scaling} block, by name
  */
 public record ScalingIndexes(SortedMap<String, Indexes> groups) {
-    /** By the job, which owns the row. A job gets it with its second specification. */
+    /** The indexes, keyed by the job, which owns the row. A job gets a row with its second specification. */
     public static final KeyValueTable<JobKey, ScalingIndexes> TABLE = new KeyValueTable<>(
             "scaling-indexes/",
             KeyCodec.JOB,
             RowCodec.json(1, ScalingIndexes::fields, ScalingIndexes::ofFields),
             (state, job, row) -> !KeyValueTable.isOfJob(state, job, row));
 
-    /** {@code modifyIndex} may also be that of a change to another uninterpreted field of the group. */
+    /**
+     * The indexes of one group's policy. {@code modifyIndex} may also be that of a change to another uninterpreted
+     * field of the group.
+     */
     public record Indexes(long createIndex, long modifyIndex) {}
 
     /** Takes an ordered copy. */
@@ -45,7 +48,7 @@ public record ScalingIndexes(SortedMap<String, Indexes> groups) {
         }
     }
 
-    /** The indexes as far as {@code versions} tell them; newest first, at least one. */
+    /** The indexes as far as they can be derived from {@code versions}, which are newest first and not empty. */
     public static ScalingIndexes of(List<JobVersion> versions) {
         JobVersion oldest = versions.get(versions.size() - 1);
         JobVersion.Indexes written = oldest.indexes();

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * The last launch of a periodic job that did not take place, and why
  * ({@code engine/docs/jobs/jobs.md#skipped-launches}). The leader writes the row; apply does not read it.
  *
- * @param jobModifyIndex of the version that was not launched
+ * @param jobModifyIndex the job modify index of the version that was not launched
  * @param launchMs when the launch was due, in Unix milliseconds; 0 if the timetable is unreadable
  * @param lastLaunchMs the job's {@link StateReads#lastLaunchMs} afterwards
  * @param reason a clause for people
  */
 public record SkippedLaunch(Cause cause, long jobModifyIndex, long launchMs, long lastLaunchMs, String reason) {
-    /** By the job, which owns the row. */
+    /** The skipped launches, keyed by the job, which owns the row. */
     public static final KeyValueTable<JobKey, SkippedLaunch> TABLE = new KeyValueTable<>(
             "skipped-launch/",
             KeyCodec.JOB,
@@ -37,19 +37,19 @@ public record SkippedLaunch(Cause cause, long jobModifyIndex, long launchMs, lon
                             fields.text("Reason"))),
             (state, job, row) -> !KeyValueTable.isOfJob(state, job, row));
 
-    /** Stored by name. */
+    /** Why a launch was skipped; stored by name. */
     public enum Cause {
         /** The job prohibits overlap, and a child was unfinished. */
         OVERLAP,
-        /** Its time passed unnoticed, or the log did not take it. */
+        /** The launch time passed unnoticed, or the log did not accept the launch. */
         MISSED,
-        /** By the budget, the apply level, or the rules of admission. */
+        /** The budget, the apply level or the rules of admission refused the launch. */
         REFUSED,
         /** The leader cannot read the timetable, so no launch is ever due. */
         UNREADABLE
     }
 
-    /** Of the version {@code job}; null if it has skipped no launch, or the row is unreadable. */
+    /** The last skipped launch of the version {@code job}; null if it has skipped none, or the row is unreadable. */
     public static @Nullable SkippedLaunch of(StateReads state, JobVersion job) {
         KeyValue row = TABLE.stored(state, job.key());
         try {
@@ -60,7 +60,7 @@ public record SkippedLaunch(Cause cause, long jobModifyIndex, long launchMs, lon
         }
     }
 
-    /** Whether it describes the present: the job has not been launched since, or cannot be. */
+    /** Whether this row is still current: the job has not been launched since, or cannot be. */
     public boolean isCurrent(StateReads state, JobKey job) {
         return cause == Cause.UNREADABLE || state.lastLaunchMs(job) == lastLaunchMs;
     }

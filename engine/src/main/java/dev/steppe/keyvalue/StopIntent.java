@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * row, and its leader deletes it.
  *
  * @param command what is requested of the other region
- * @param tokenHash of the secret of the global token that ordered the stop; empty if there was none
+ * @param tokenHash the hash of the secret of the global token that ordered the stop; empty if there was none
  * @param refusal why the other region has not carried it out; empty if it has not responded
  * @param wasDenied whether the other region has ever denied the token; a later deletion must not overturn that
  */
@@ -56,7 +56,7 @@ public record StopIntent(StopGlobally command, String tokenHash, String refusal,
         return under(TABLE.prefix(), state);
     }
 
-    /** The same for one job. */
+    /** The rows of one job that can be read, by region. */
     public static List<KeyValueTable.Row<Key, StopIntent>> ofJob(StateReads state, JobKey job) {
         return under(TABLE.prefix() + KeyCodec.ofJob(job), state);
     }

@@ -6,7 +6,7 @@ import dev.steppe.model.placement.ReportMessages;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.StateReads;
 
-/** The tables whose values are no record. A table whose values are a record is defined in that record. */
+/** The tables whose values are not records. A table whose values are a record is defined in that record. */
 public final class Tables {
     /** Variables, encrypted by the agent, whose first byte is a version. They keep their namespace from deletion. */
     public static final KeyValueTable<NamespacedName, Opaque> VARIABLES =
@@ -59,7 +59,7 @@ public final class Tables {
 
     /**
      * The last reported message of an allocation, which owns the row, as levels below 5 store it.
-     * {@link StateReads#reportMessage} reads those of every level.
+     * {@link StateReads#reportMessage} reads the messages of every level.
      */
     public static final KeyValueTable<AllocationId, String> REPORT_MESSAGES =
             new KeyValueTable<>(ReportMessages.KEY_PREFIX, TASK_STATES.keys(), RowCodec.TEXT, TASK_STATES.owner());

@@ -6,13 +6,13 @@ import dev.steppe.state.StateReads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people want to know about the tag of a version, besides its name.
+ * The description and the time of a version's tag.
  *
- * @param name of the tag that the row was written for
+ * @param name the name of the tag that the row was written for
  * @param timeMs when the version was tagged, Unix milliseconds
  */
 public record TagDetails(String name, String description, long timeMs) {
-    /** By the version, which owns the row while it is kept. */
+    /** The details, keyed by the version, which owns the row while it is kept. */
     public static final KeyValueTable<JobSource.Key, TagDetails> TABLE = new KeyValueTable<>(
             "version-tag/",
             JobSource.TABLE.keys(),
@@ -32,7 +32,9 @@ public record TagDetails(String name, String description, long timeMs) {
         return details != null && details.name.equals(version.tag()) ? details : null;
     }
 
-    /** A row that is older than its job was written for a purged job of the same name. */
+    /**
+     * Whether the version owns the row. A row that is older than its job was written for a purged job of the same name.
+     */
     private static boolean isOwned(@Nullable JobVersion version, KeyValue row) {
         return version != null && row.modifyIndex() >= version.indexes().createIndex();
     }

@@ -7,7 +7,7 @@ import dev.steppe.state.StateReads;
 
 /** The stored {@link TimeLimitPolicy} of the region, and those of the node pools that have their own. */
 public final class TimeLimitSettings {
-    /** What a region below their level cannot do. */
+    /** Completes "this region cannot … yet" in a region below the level of these settings. */
     public static final String ACTION = "have a default or a highest time limit";
 
     private static final RowCodec<TimeLimitPolicy> POLICY = RowCodec.json(
@@ -19,13 +19,16 @@ public final class TimeLimitSettings {
     public static final KeyValueTable<String, TimeLimitPolicy> OF_REGION =
             new KeyValueTable<>("time-limits/region", KeyCodec.SINGLE, POLICY, KeyValueTable.Owner.none());
 
-    /** By the name of the pool, which owns the row. */
+    /** The policies, keyed by the name of the pool, which owns the row. */
     public static final KeyValueTable<String, TimeLimitPolicy> OF_POOLS =
             new KeyValueTable<>("time-limits/pool/", KeyCodec.NAME, POLICY, NodePoolDetails::isOwnerGone);
 
     private TimeLimitSettings() {}
 
-    /** What applies to a job of this pool; empty = of the region. A row that cannot be read sets no limits. */
+    /**
+     * The policy for a job of this pool; an empty name gives the region's policy. A row that cannot be read sets no
+     * limits.
+     */
     public static TimeLimitPolicy in(StateReads state, String pool) {
         if (!state.follows(ApplyRule.POOLS_LIMIT_TIME)) {
             return TimeLimitPolicy.NONE;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The readable start of a stored variable. An encrypted value begins with version 1, the id of its key, and the times
  * of creation and modification. The encryption covers these, and apply has no key. So if another write has created or
- * deleted the variable since the value was encrypted, apply puts version 2 and the right creation time before it.
+ * deleted the variable since the value was encrypted, apply prefixes the value with version 2 and the correct creation
+ * time.
  */
 public final class VariableHeader {
     /** The first byte of an encrypted value. */

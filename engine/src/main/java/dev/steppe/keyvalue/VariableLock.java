@@ -5,20 +5,20 @@ import dev.steppe.state.StateReads;
 import dev.steppe.state.StateView;
 
 /**
- * The lock of a variable: only who knows its id may write the variable. It ends when it is released, or when nobody has
- * renewed it for its time to live and the delay after that.
+ * The lock of a variable: only a caller that knows the lock's id may write the variable. It ends when it is released,
+ * or when nobody has renewed it for its time to live and the delay after that.
  *
  * @param sinceMs log time at which it was acquired or last renewed
  */
 public record VariableLock(String id, long ttlMs, long delayMs, long sinceMs) {
-    /** By the key of the variable. A lock that has ended is collected. */
+    /** The locks, keyed by the key of the variable. A lock that has ended is collected. */
     public static final KeyValueTable<NamespacedName, VariableLock> TABLE = new KeyValueTable<>(
             "lock/",
             NamespacedName.CODEC,
             RowCodec.json(1, VariableLock::fields, VariableLock::of),
             VariableLock::isOwnerGone);
 
-    /** The same lock, renewed at log time {@code nowMs}. */
+    /** A copy of the lock, renewed at log time {@code nowMs}. */
     public VariableLock renewed(long nowMs) {
         return new VariableLock(id, ttlMs, delayMs, nowMs);
     }

@@ -8,18 +8,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What scheduling does not need of a registered host volume.
+ * The properties of a registered host volume that scheduling does not need.
  *
- * @param pluginId what made the directory; empty if it existed
- * @param parameters of the plugin
+ * @param pluginId the plugin that made the directory; empty if it existed
+ * @param parameters the parameters of the plugin
  * @param hostPath the directory on the node
  */
 public record VolumeDetails(
         String pluginId, long capacityBytes, SortedMap<String, String> parameters, String hostPath) {
-    /** Of a volume without a row. */
+    /** The details of a volume without a row. */
     public static final VolumeDetails NONE = new VolumeDetails("", 0, new TreeMap<>(), "");
 
-    /** By namespace and id of the volume, which owns the row. */
+    /** The details, keyed by namespace and id of the volume, which owns the row. */
     public static final KeyValueTable<NamespacedName, VolumeDetails> TABLE = new KeyValueTable<>(
             "volume/",
             NamespacedName.CODEC,
@@ -47,7 +47,10 @@ public record VolumeDetails(
                 fields.text("HostPath"));
     }
 
-    /** Where commands do not commit together, the row is written before its volume. */
+    /**
+     * Whether the volume is gone. Always false at levels where commands do not commit together, since the row is then
+     * written before its volume.
+     */
     private static boolean isOwnerGone(StateReads state, NamespacedName key, KeyValue row) {
         return state.follows(ApplyRule.COMMANDS_COMMIT_TOGETHER) && state.volume(key.namespace(), key.name()) == null;
     }

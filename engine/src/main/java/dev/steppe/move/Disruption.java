@@ -48,7 +48,10 @@ public final class Disruption {
                 || (volume.readOnly() && volume.accessMode().startsWith("multi-node-"));
     }
 
-    /** Whether the current version of the live allocation's job allows two at once, and so does its own. */
+    /**
+     * Whether the current version of the live allocation's job allows two at once, and so does the version that the
+     * allocation runs.
+     */
     public static boolean allowsTwoAtOnce(StateReads state, Allocation row) {
         JobKey key = row.slot().job();
         JobVersion job = state.job(key);
@@ -82,7 +85,7 @@ public final class Disruption {
 
     /**
      * Whether a move of the live allocation would leave its group without a serving allocation. In a group of several,
-     * a move that stops first waits until another one serves.
+     * a move that stops first waits until another allocation serves.
      */
     public static boolean isOutage(StateReads state, Allocation row) {
         JobVersion job = state.job(row.slot().job());

@@ -21,12 +21,12 @@ import java.util.function.Predicate;
  * jobs close the node.
  *
  * @param seenIndex the newest entry whose failures and successes the row contains
- * @param failures the latest of each job, oldest first
+ * @param failures the latest failure of each job, oldest first
  */
 public record FailedSuccessors(long seenIndex, List<Failure> failures) {
     public static final FailedSuccessors NONE = new FailedSuccessors(0, List.of());
 
-    /** By the node, which owns the row. */
+    /** The failures, keyed by the node, which owns the row. */
     public static final KeyValueTable<String, FailedSuccessors> TABLE = new KeyValueTable<>(
             "failed-successors/",
             KeyCodec.NAME,
@@ -34,20 +34,20 @@ public record FailedSuccessors(long seenIndex, List<Failure> failures) {
             FailedSuccessors::isOrphan);
 
     private static final int CLOSING_JOB_COUNT = 3;
-    /** Bounds the row. */
+    /** The most failures in a row of the table. */
     private static final int FAILURES_MAX = 16;
 
-    /** Stored by name. */
+    /** The kind of a failure; stored by name. */
     public enum Kind {
         /** The successor never became healthy. */
         AT_START,
-        /** The same, but a successor of another job has become healthy on the node since. */
+        /** The successor never became healthy, but a successor of another job has become healthy on the node since. */
         EXCUSED,
         /** The successor failed after it had been healthy. No later success excuses that, as it may not last either. */
         LATE
     }
 
-    /** {@code timeMs} is log time. */
+    /** The failure of a job's successor; {@code timeMs} is log time. */
     public record Failure(JobKey job, Kind kind, long timeMs) {}
 
     /** Takes an ordered copy. */
@@ -75,7 +75,10 @@ public record FailedSuccessors(long seenIndex, List<Failure> failures) {
         return failures.stream().filter(each -> each.kind != Kind.EXCUSED).count() >= CLOSING_JOB_COUNT;
     }
 
-    /** Whether a move of the job must not begin. After a failure at the start it may, since that stops nothing. */
+    /**
+     * Whether a move of the job must not begin. A failure at the start does not prevent a move, since such a failure
+     * stops nothing.
+     */
     public boolean refuses(JobKey job) {
         return closesNode() || failures.stream().anyMatch(each -> each.kind == Kind.LATE && each.job.equals(job));
     }

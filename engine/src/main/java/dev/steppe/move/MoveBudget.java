@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which moves of a job may begin, by the {@link DisruptionBudget} of its groups. An allocation counts as lacking from
- * the begin of its move on. Created for one state, and used by one thread.
+ * the start of its move on. Created for one state, and used by one thread.
  *
  * <p>A rebalancing can always wait, so it also yields to deployments, to drains and to the job's other groups. A drain
- * has a deadline: where it takes no serving replica from the group, only the number of moves holds it back.
+ * has a deadline: if its move takes no serving replica from the group, only the number of moves limits it.
  */
 public final class MoveBudget {
     private final StateReads state;
@@ -44,7 +44,7 @@ public final class MoveBudget {
         }
     }
 
-    /** Reads all live allocations of the job. */
+    /** Creates the budget, and reads all live allocations of the job. */
     public MoveBudget(StateReads state, JobVersion job) {
         this.state = state;
         this.job = job;
@@ -79,12 +79,12 @@ public final class MoveBudget {
         return notServing;
     }
 
-    /** How many replicas the group lacks beside this live allocation of it. */
+    /** How many replicas the group lacks, not counting this live allocation. */
     private int lackingCountBeside(Allocation row, Tally tally) {
         return tally.budget.lackingCount() - (notServing.contains(row.id()) ? 1 : 0);
     }
 
-    /** Whether another replica of its group serves. */
+    /** Whether another replica of the allocation's group serves. */
     public boolean hasServingSibling(Allocation row) {
         Tally tally = tallies.get(row.slot().group());
         return tally != null && lackingCountBeside(row, tally) < tally.group.count() - 1;

@@ -101,7 +101,9 @@ public final class MoveCommands {
         return entry.done();
     }
 
-    /** What they have freed would otherwise count as freed by the new moves. */
+    /**
+     * Drops the finished moves of drains. The capacity that they freed would otherwise count as freed by the new moves.
+     */
     private static void dropEndedOfDrains(ApplyTx entry) {
         for (AllocationId id : StoredMove.TABLE.keys(entry.state())) {
             StoredMove move = StoredMove.of(entry.state(), id);
@@ -129,7 +131,7 @@ public final class MoveCommands {
         return entry.done();
     }
 
-    /** A forced move begins at once, and must not take the replacement of a silent allocation for its successor. */
+    /** A forced move begins at once, and must not mistake the replacement of a silent allocation for its successor. */
     private static StoredMove forced(StateReads state, Allocation row, StoredMove move) {
         Allocation replacement = state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET) ? Successor.of(state, row) : null;
         return replacement == null || replacement.isTerminal()
@@ -137,7 +139,10 @@ public final class MoveCommands {
                 : move.in(Phase.SKIPPED, ReasonCode.NOT_RECONNECTED.reason());
     }
 
-    /** A move that has begun since the leader's view stays. A waiting one gives way only to a new way off its node. */
+    /**
+     * Stores the moves of a drain. A move that has begun since the leader's view stays. A waiting move is replaced only
+     * by a move that has a target and leaves a draining node.
+     */
     private static CommandOutcome addForDrain(ApplyTx entry, List<Change> changes) {
         StateReads state = entry.state();
         for (int i = 0; i < changes.size(); i++) {
@@ -179,7 +184,10 @@ public final class MoveCommands {
         return null;
     }
 
-    /** From level 5 on, what the job allows is checked before the request is proposed, and again before each begin. */
+    /**
+     * Why the allocation cannot be moved; null if it can. From level 5 on, the rules of its job are checked elsewhere:
+     * before the request is proposed, and again before each move begins.
+     */
     private static @Nullable CodedReason obstacle(StateReads state, Allocation row, boolean isPaced) {
         if (!state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
             return MoveRules.obstacle(state, row, isPaced);

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Stores the phases of the moves that are under way ({@code engine/docs/internals/moves.md#what-apply-does}).
  *
  * <p>The leader decides when a move begins, is done and is given up. Two changes cannot wait for it, because a planner
- * may read the very next state: that a plan has placed the successor, and that one of a pair has ended, is lost or must
- * leave. An entry notes each job that it evaluates, plans or has a report on, and this class looks at the moves of
- * these jobs after the command. So each pair of a state has two live allocations, and planners need no rule for any
- * other.
+ * may read the very next state: that a plan has placed the successor, and that one allocation of a pair has ended, is
+ * lost or must leave. An entry notes each job that it evaluates, plans or has a report on, and this class looks at the
+ * moves of these jobs after the command. So every pair in a state has two live allocations, and planners need no rule
+ * for any other pair.
  */
 public final class MoveProgress {
     private static final History.Transition FORCE_RESCHEDULE = new History.Transition(false, true, true, false);
@@ -34,7 +34,7 @@ public final class MoveProgress {
     private final ApplyTx entry;
     private final StateTx state;
     private final JobKey key;
-    /** Null if the leader decides. */
+    /** The policy by which apply decides below level 5; null if the leader decides. */
     private final @Nullable OldMovePolicy old;
 
     MoveProgress(ApplyTx entry, JobKey key) {
@@ -83,7 +83,7 @@ public final class MoveProgress {
         }
     }
 
-    /** If one of the two is gone, the other has the name. */
+    /** Settles a pair. If one of its allocations is gone, the other gets the name. */
     private void settlePair(Allocation row, StoredMove move) {
         Allocation successor = Successor.of(state, row);
         JobVersion job = state.job(key);
@@ -103,7 +103,10 @@ public final class MoveProgress {
         return row.status().cause() == StopCause.NOT_NEEDED;
     }
 
-    /** Whether the deadline of a drain or an operator has told it to leave. A mark to reschedule awaits its failure. */
+    /**
+     * Whether the deadline of a drain or an operator has marked the allocation to migrate. A mark to reschedule does
+     * not count, as it waits for a failure.
+     */
     static boolean isLeaving(Allocation row) {
         return row.history().transition().migrate();
     }
@@ -113,8 +116,8 @@ public final class MoveProgress {
     }
 
     /**
-     * The waiting move in the phase that the leader has chosen, unless its allocation has ended or moves by now, or no
-     * longer has to stop first.
+     * The waiting move in the phase that the leader has chosen. The move is unchanged if its allocation has ended or is
+     * moving by now, or no longer has to stop first.
      */
     StoredMove begun(Allocation row, StoredMove move, Phase phase) {
         if (old != null) {
@@ -159,7 +162,8 @@ public final class MoveProgress {
     }
 
     /**
-     * The predecessor is gone. So a successor that has failed is replaced at once, even if its job never reschedules.
+     * Fails a move whose predecessor is already gone. A successor that has failed is replaced at once, even if its job
+     * never reschedules.
      */
     void failStarting(Allocation row, StoredMove move, CodedReason reason) {
         Allocation successor = Successor.of(state, row);
@@ -172,7 +176,10 @@ public final class MoveProgress {
         }
     }
 
-    /** Ends a move whose successor is placed as skipped. Without a reason, a pair waits for another begin instead. */
+    /**
+     * Skips a move whose successor is already placed. Without a reason, a pair is dissolved instead, and the move waits
+     * to begin again.
+     */
     void withdraw(Allocation row, StoredMove move, CodedReason reason) {
         if (move.phase() == Phase.PAIRED) {
             giveUp(row, move.in(reason.isNone() ? Phase.WAITING : Phase.SKIPPED, reason));
@@ -188,7 +195,7 @@ public final class MoveProgress {
         evaluate();
     }
 
-    /** Stops the successor of a pair, and leaves the predecessor as if it had never had one. */
+    /** Stops the successor of a pair, and leaves the predecessor as if it had never had a successor. */
     void giveUp(Allocation row, StoredMove after) {
         Allocation successor = Successor.of(state, row);
         if (successor != null) {
@@ -217,7 +224,9 @@ public final class MoveProgress {
         }
     }
 
-    /** Stores a move of the job. A plan places one successor, so each move that awaits one gets an evaluation. */
+    /**
+     * Stores a move of the job. A plan places one successor, so each move that awaits a successor gets an evaluation.
+     */
     void put(AllocationId id, StoredMove move) {
         StoredMove before = MovesUnderWay.of(state, id);
         MoveCommands.put(entry, id, move);

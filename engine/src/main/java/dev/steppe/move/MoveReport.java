@@ -18,8 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The stored moves as operators see them. What a move awaits from its job or from the pace of its target is derived
- * here, so that the leader need not rewrite thousands of rows when it changes. Used once.
+ * The stored moves as operators see them. The reason why a move waits for its job or for the pace of its target is
+ * derived here, so that the leader need not rewrite thousands of rows when it changes. Used once.
  */
 public final class MoveReport {
     private final StateReads state;

@@ -26,8 +26,8 @@ public final class MoveRules {
     private MoveRules() {}
 
     /**
-     * Why the allocation cannot move to any node; null if it can. {@code isPaced}: within its group's {@code migrate}
-     * limits.
+     * Why the allocation cannot move to any node; null if it can. {@code isPaced} is whether the move must keep to its
+     * group's {@code migrate} limits.
      */
     public static @Nullable CodedReason obstacle(StateReads state, Allocation row, boolean isPaced) {
         return isMoving(state, row) && !row.isTerminal()
@@ -40,7 +40,7 @@ public final class MoveRules {
         return MovesUnderWay.of(state, row.id()) != null || MovesUnderWay.isIn(Phase.PAIRED, state, row.previous());
     }
 
-    /** Like {@link #obstacle}, whatever moves are under way. */
+    /** Like {@link #obstacle}, but ignores the moves that are under way. */
     static @Nullable CodedReason obstacleOfJob(StateReads state, Allocation row, boolean isPaced) {
         JobVersion job = state.job(row.slot().job());
         if (row.isTerminal()
@@ -66,7 +66,10 @@ public final class MoveRules {
         return isPaced && isPinned ? ReasonCode.NOT_MIGRATABLE.reason() : null;
     }
 
-    /** A drain does not wait for an update: the successor runs the same earlier version, if a plan can place that. */
+    /**
+     * Whether the successor may keep the allocation's version. A drain does not wait for an update: the successor runs
+     * the same earlier version, if a plan can place that.
+     */
     private static boolean keepsItsVersion(StateReads state, Allocation row, JobVersion job) {
         return isDrained(state, row)
                 && row.origin().jobCreateIndex() == job.indexes().createIndex()
@@ -125,9 +128,9 @@ public final class MoveRules {
     }
 
     /**
-     * Whether the move, which has begun, may stop its allocation first: it may be an outage, or another replica of the
-     * group serves. The budget does not ensure this, since it ignores an allocation whose health is open, and a gang
-     * that restarts whole. Below level 5, apply takes such a move back by itself. A drain that was canceled stops
+     * Whether the move, which has begun, may stop its allocation first: either an outage is allowed, or another replica
+     * of the group serves. The budget does not ensure this, since it ignores an allocation whose health is open, and a
+     * gang that restarts whole. Below level 5, apply reverts such a move by itself. A drain that was canceled stops
      * nothing more.
      */
     public static boolean mayStopFirst(VerifyView state, Allocation row, StoredMove move) {

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * a row or allocates. Stateless, any thread.
  */
 public final class MovesUnderWay {
-    /** By job, the allocations that move, in the order in which they began. Apply deletes a row with its last move. */
+    /**
+     * The moving allocations of each job, in the order in which their moves began. Apply deletes a row with its last
+     * move.
+     */
     public static final KeyValueTable<JobKey, List<AllocationId>> TABLE = new KeyValueTable<>(
             VerifyView.MOVING_PREFIX,
             KeyCodec.JOB,

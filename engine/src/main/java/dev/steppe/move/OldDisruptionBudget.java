@@ -45,13 +45,16 @@ public final class OldDisruptionBudget {
         /** The names on which a drain may rely. */
         private final BitSet settled = new BitSet();
 
-        /** Their number, less what the drain has taken. */
+        /** The number of settled allocations, less those that the drain has taken. */
         private int settledCount;
 
         private boolean isDrained;
     }
 
-    /** {@code isTaken} accepts the allocations that are told to leave by entries which the state lacks. */
+    /**
+     * Creates the budget. {@code isTaken} accepts the allocations that are told to leave by entries which the state
+     * lacks.
+     */
     public OldDisruptionBudget(StateReads state, JobVersion job, Predicate<AllocationId> isTaken) {
         this.state = state;
         this.job = job;
@@ -94,7 +97,10 @@ public final class OldDisruptionBudget {
         return row.status().health() == Health.HEALTHY && row.status().client() == ClientStatus.RUNNING && stays(row);
     }
 
-    /** A replacement counts from the report of its health on, so that the next allocation waits for it. */
+    /**
+     * Whether a drain may rely on the allocation. A replacement counts from the report of its health on, so that the
+     * next allocation waits for it.
+     */
     private boolean isSettled(AllocationCursor row) {
         return row.status().health() != Health.UNKNOWN
                 && row.status().client() != ClientStatus.UNKNOWN
@@ -117,7 +123,10 @@ public final class OldDisruptionBudget {
                 || (active != null && row.origin().deploymentId() == active.id());
     }
 
-    /** Its client is back, and a planner is about to stop either it or its replacement: the two count as one. */
+    /**
+     * Whether the allocation's client is back, and a planner is about to stop either the allocation or its replacement.
+     * The two count as one.
+     */
     private static boolean competesWithReplacement(AllocationCursor row) {
         return !row.hasPlainHistory()
                 && row.history().next() != null
@@ -150,7 +159,10 @@ public final class OldDisruptionBudget {
                 < own.policies().migrate().maxParallel();
     }
 
-    /** Takes the live allocation for a drain, if its group can spare it. One that moves leaves by its move. */
+    /**
+     * Takes the live allocation for a drain, if its group can spare it. An allocation that is already moving leaves by
+     * that move.
+     */
     public boolean takeForDrain(AllocationCursor row) {
         TaskGroup group = job.spec().group(row.group()).orElse(null);
         Tally tally = tallyOf(row.group());

@@ -10,7 +10,8 @@ import dev.steppe.state.StateReads;
 import java.util.Objects;
 
 /**
- * What apply decides about moves at level 4, and the leader from level 5 on. It replays old logs, and never changes.
+ * The decisions on moves that apply makes at level 4; from level 5 on, the leader makes them. This class replays old
+ * logs, and never changes.
  */
 final class OldMovePolicy {
     private final ApplyTx entry;
@@ -23,7 +24,7 @@ final class OldMovePolicy {
         state = entry.state();
     }
 
-    /** The waiting move after its begin, or as it is if it cannot begin. */
+    /** The waiting move once it has begun; unchanged if it cannot begin. */
     StoredMove begun(Allocation row, StoredMove move) {
         if (MoveRules.obstacle(state, row, true) != null) {
             return move;
@@ -43,7 +44,7 @@ final class OldMovePolicy {
                 && (startsFirst || move.terms().allowsOutage() || budget.servingCountBeside(row) > 0);
     }
 
-    /** For a move that has no successor yet. */
+    /** Settles a move that has no successor yet. */
     void settlePlacing(Allocation row, StoredMove move) {
         entry.spend(state.allocationCountOf(row.slot().job()) / ApplyTx.READS_PER_STEP);
         boolean isPaced = !move.terms().isForced();

@@ -24,22 +24,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A move that was asked for, and how far it is ({@code engine/docs/internals/moves.md}).
+ * A requested move and its progress ({@code engine/docs/internals/moves.md}).
  *
- * @param position in the order of all moves
- * @param toNodeId empty in the skipped move by which a drain says that it has found no target
+ * @param position its position in the order of all moves
+ * @param toNodeId empty in the skipped move by which a drain records that it has found no target
  * @param reason why it waits for its target, was skipped or has failed; otherwise none
- * @param holdsRoom whether the queue keeps other jobs from the room that it needs and frees
+ * @param holdsRoom whether the queue keeps other jobs from the capacity that the move needs and frees
  */
 public record StoredMove(
         long position, String toNodeId, Terms terms, Phase phase, CodedReason reason, boolean holdsRoom) {
     /** The most moves of one request, which is one entry of the log. */
     public static final int MOVES_MAX = 10_000;
 
-    /** So many moves are under way to one node at a time: a node that starts nothing is found out by few of them. */
+    /**
+     * The most moves that are under way to one node at a time, so that only few moves fail on a node that starts
+     * nothing.
+     */
     public static final int PER_TARGET_MAX = 3;
 
-    /** By the allocation that moves, which owns the row. */
+    /** The moves, keyed by the allocation that moves, which owns the row. */
     public static final KeyValueTable<AllocationId, StoredMove> TABLE = new KeyValueTable<>(
             "move/",
             new KeyCodec<>(AllocationId::toString, StoredMove::idOf),
@@ -54,21 +57,21 @@ public record StoredMove(
      *
      * @param allowsOutage whether the move may leave its group without a serving allocation
      * @param isForced whether it ignores the budget of its job and the pace of its target
-     * @param roomFor the job that gets the room which it frees; null if none
-     * @param isOfDrain whether the leader has added it, to empty a node or to make room for that
+     * @param roomFor the job that gets the capacity that the move frees; null if none
+     * @param isOfDrain whether the leader has added the move, to empty a node or to make room for that
      */
     public record Terms(
             boolean allowsOutage,
             boolean isForced,
             @Nullable JobKey roomFor,
             boolean isOfDrain) {
-        /** Of a request that names only its moves. */
+        /** The terms of a request that names only its moves. */
         public static final Terms PLAIN = new Terms(false, false, null, false);
 
-        /** Of the move of a single allocation. */
+        /** The terms of the move of a single allocation. */
         public static final Terms FORCED = new Terms(true, true, null, false);
 
-        /** Of a request below apply level 4, which was made when every move stopped its allocation first. */
+        /** The terms of a request below apply level 4, which was made when every move stopped its allocation first. */
         static final Terms EARLIER = new Terms(true, false, null, false);
 
         /** The terms of a move that leaves a draining node. */
@@ -80,8 +83,8 @@ public record StoredMove(
         static final Terms BESIDE_DRAIN = new Terms(false, false, null, true);
 
         /**
-         * How many replicas the group may lack once the move has stopped its allocation first. A gang that restarts
-         * whole has said that all its members go with one.
+         * How many replicas the group may lack once the move has stopped its allocation first. A gang that restarts as
+         * a whole has no limit, since all its members stop when one does.
          */
         public int lackingMax(Job job, TaskGroup group) {
             int limit = group.policies().migrate().maxParallel();
@@ -92,10 +95,11 @@ public record StoredMove(
         }
     }
 
-    /** Stored by name. */
+    /** The phase of a move; stored by name. */
     public enum Phase {
         /**
-         * Stored below apply level 4: it begins with a mark to migrate, and only the allocation shows how far it is.
+         * A move that was stored below apply level 4. It begins with a mark to migrate, and only the allocation shows
+         * its progress.
          */
         UNTRACKED,
         WAITING,
@@ -103,7 +107,10 @@ public record StoredMove(
         PLACING_BESIDE,
         /** The next plan of the job stops the allocation and places the successor, or does neither. */
         PLACING_INSTEAD,
-        /** Both are live, and the successor is on trial: the allocation still counts for its group. */
+        /**
+         * The allocation and its successor are both live, and the successor is on trial: the allocation still counts
+         * for its group.
+         */
         PAIRED,
         /** The allocation was stopped, and the successor, which counts for the group, is not healthy yet. */
         STARTING,
@@ -196,18 +203,20 @@ public record StoredMove(
         }
     }
 
-    /** The same if it is {@linkplain Phase#UNTRACKED untracked}, and was not skipped. */
+    /**
+     * The move of the allocation if it is {@linkplain Phase#UNTRACKED untracked} and was not skipped; otherwise null.
+     */
     public static @Nullable StoredMove untrackedOf(VerifyView state, AllocationId id) {
         StoredMove move = of(state, id);
         return move != null && move.phase == Phase.UNTRACKED && move.reason.isNone() ? move : null;
     }
 
-    /** The index of the entry that has stored it. */
+    /** The index of the entry that has stored the move. */
     public long requestIndex() {
         return position / MOVES_MAX;
     }
 
-    /** Whether it has neither begun nor ended; {@code row} is its allocation, null if that was collected. */
+    /** Whether the move has neither begun nor ended; {@code row} is its allocation, null if that was collected. */
     public boolean isWaiting(@Nullable AllocationCursor row) {
         return phase == Phase.WAITING
                 || (phase == Phase.UNTRACKED
@@ -223,18 +232,21 @@ public record StoredMove(
         return reason.equals(stored) || reason.equals(ReleasedSpelling.MOVE.parse(ReleasedSpelling.MOVE.spell(stored)));
     }
 
-    /** The same move in another phase, without a reason. */
+    /** A copy of the move in another phase, without a reason. */
     public StoredMove in(Phase newPhase) {
         return in(newPhase, ReasonCode.NONE.reason());
     }
 
-    /** The same move in another phase. One that is over holds no room, unless it has made room for a job. */
+    /**
+     * A copy of the move in another phase. A move that is over holds no capacity, unless it has freed capacity for a
+     * job.
+     */
     public StoredMove in(Phase newPhase, CodedReason newReason) {
         boolean mayHold = !newPhase.isOver() || (newPhase == Phase.DONE && terms.roomFor() != null);
         return new StoredMove(position, toNodeId, terms, newPhase, newReason, holdsRoom && mayHold);
     }
 
-    /** The same move with or without its room. */
+    /** A copy of the move that holds its capacity, or does not. */
     public StoredMove holdingRoom(boolean holds) {
         return new StoredMove(position, toNodeId, terms, phase, reason, holds);
     }

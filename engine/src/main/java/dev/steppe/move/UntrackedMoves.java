@@ -44,7 +44,7 @@ public final class UntrackedMoves {
 
     /**
      * Whether enough other allocations of its group are healthy and stay. Deployments and drains have their own counts,
-     * so a job that is in either spares nothing.
+     * so a job that is in a deployment or a drain can spare no allocation.
      */
     public static boolean canSpare(StateReads state, Allocation leaving) {
         JobVersion job = state.job(leaving.slot().job());

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A healthy successor whose failure still counts against its node
- * ({@code engine/docs/internals/moves.md#failed-successors}). The row outlives that of its move, which the next plan
+ * ({@code engine/docs/internals/moves.md#failed-successors}). The row outlives the row of the move, which the next plan
  * drops. The leader writes and deletes it; apply does not read it.
  *
  * @param jobVersion the version as which the successor has become healthy
  * @param endMs the log time until which a failure counts
  */
 public record WatchedSuccessor(long jobVersion, long endMs) {
-    /** By the successor, which owns the row. */
+    /** The watches, keyed by the successor, which owns the row. */
     public static final KeyValueTable<AllocationId, WatchedSuccessor> TABLE = new KeyValueTable<>(
             "watched-successor/",
             StoredMove.TABLE.keys(),

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * The changes of a {@link dev.steppe.backlog.Backlog} that concern gates. The gate of a timetable is always closed
- * until the earliest start time of its tasks, and the timetable goes with its last task. So it is never placed.
+ * until the earliest start time of its tasks, and the timetable is removed with its last task. So a timetable is never
+ * placed.
  */
 public final class Backlogs {
     private Backlogs() {}
@@ -36,8 +37,8 @@ public final class Backlogs {
     }
 
     /**
-     * The job is about to be stopped or removed. If it is a waiting task, it becomes a job now. If it holds tasks,
-     * these are canceled. A canceled task keeps its start time, since it may be started again.
+     * Prepares the stop or removal of a job. If the key is that of a waiting task, the task becomes a job now. If the
+     * job holds tasks, these are canceled. A canceled task keeps its start time, since it may be started again.
      */
     public static void beforeEnd(ApplyTx entry, JobKey key) {
         JobVersion job = entry.state().job(key);

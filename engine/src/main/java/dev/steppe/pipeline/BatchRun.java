@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The current run of a batch or sysbatch job: the versions that share their finished work
- * ({@code engine/docs/jobs/jobs.md#running-a-batch-job-again}). It is stored because the versions that would tell are
- * soon dropped, and because a version that an earlier release accepted must not begin to run.
+ * ({@code engine/docs/jobs/jobs.md#running-a-batch-job-again}). The run is stored because the versions from which it
+ * could be derived are soon dropped, and because a version that an earlier release accepted must not begin to run.
  *
  * <p>A change of the work of any group begins a run, which inherits the finished work of the other groups. If version 3
  * changes group {@code b} of a job with the groups {@code a} and {@code b}, the run is {@code (3, {a: 0})}.
@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  * @param inherited the groups whose work is older than the run, each with the version that began that work
  */
 public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) implements RunVersions {
-    /** In place of the first version of a job without a row: all its versions are one run. */
+    /** The first version of a job without a row, all of whose versions are one run. */
     public static final long UNRECORDED = -1;
 
-    /** Of a job without a row. */
+    /** The run of a job without a row. */
     public static final BatchRun NONE = new BatchRun(UNRECORDED);
 
-    /** By the job, which owns the row. A job gets it with its second specification. */
+    /** The runs, keyed by the job, which owns the row. A job gets a row with its second specification. */
     public static final KeyValueTable<JobKey, BatchRun> TABLE = new KeyValueTable<>(
             "batch-run/",
             KeyCodec.JOB,
@@ -90,7 +90,7 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
         }
     }
 
-    /** The same once {@code next} has replaced the current version of {@code state}. */
+    /** The job's run once {@code next} has replaced its current version in {@code state}. */
     public static BatchRun with(StateReads state, JobVersion next) {
         JobVersion before = hasRuns(state, next) ? state.job(next.key()) : null;
         if (before == null) {
@@ -100,7 +100,9 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
         return before.equals(next) ? run : run.followedBy(state, before, next);
     }
 
-    /** The run of {@code current} as far as the stored versions tell; null if they are all one run. */
+    /**
+     * The run of {@code current} as far as it can be derived from the stored versions; null if they are all one run.
+     */
     public static @Nullable BatchRun implied(StateReads state, JobVersion current) {
         List<JobVersion> newestFirst = hasRuns(state, current) ? state.jobVersions(current.key()) : List.of();
         BatchRun run = NONE;
@@ -120,7 +122,8 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
 
     /**
      * Whether a sysbatch job has finished, so that nodes which join later do not run it. Unlike
-     * {@link StateReads#isRunOver}, also if its version has placed nothing because all its work had succeeded before.
+     * {@link StateReads#isRunOver}, this is also true if its version has placed nothing because all its work had
+     * succeeded before.
      */
     public static boolean isOver(StateReads state, JobVersion job) {
         if (state.isRunOver(job)) {
@@ -177,7 +180,10 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
                 .toList();
     }
 
-    /** The other uninterpreted fields of a job are for people. An embedder may store any bytes, which all count. */
+    /**
+     * The payload of a job; its other uninterpreted fields are only for people. If an embedder has stored bytes that
+     * are not JSON, all of them count.
+     */
     private static Opaque payload(Job job) {
         try {
             return job.opaque().lengthBytes() == 0
@@ -208,7 +214,10 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
                 && state.follows(ApplyRule.BATCH_WORK_RUNS_AGAIN);
     }
 
-    /** What level 3 compares: the job without priority and counts. What its regions add is part of this copy. */
+    /**
+     * The part of a job that level 3 compares: the job without priority and counts. The values that its multiregion
+     * block adds are already part of this region's copy.
+     */
     private static Job work(Job job) {
         return job.withPriority(0)
                 .withMultiregion(null)

@@ -23,7 +23,7 @@ import java.util.Set;
  * One dependency of a version that is about to become current, judged by the run that it refers to
  * ({@code engine/docs/jobs/dependencies.md#which-run-is-awaited}). Apply and dry runs use the same rules.
  *
- * @param wasMet whether it is met because it was met for the version before
+ * @param wasMet whether the dependency is met because it was met for the previous version
  */
 public record Binding(JobKey awaited, Dependency kind, Verdict verdict, boolean wasMet) {
     /** What the run of the awaited job means for a dependency. */
@@ -90,7 +90,8 @@ public record Binding(JobKey awaited, Dependency kind, Verdict verdict, boolean 
 
     /**
      * The first entry that has staged a version which will begin a run of the job; 0 if there is none. A submission to
-     * several regions is accepted before they start it, and a dependent must not take the run before for its input.
+     * several regions is accepted before they start it, and a dependent must not mistake the previous run for its
+     * input.
      */
     public static long stagedRunIndex(StateReads state, JobKey key) {
         long index = 0;
@@ -107,7 +108,7 @@ public record Binding(JobKey awaited, Dependency kind, Verdict verdict, boolean 
         return index;
     }
 
-    /** The verdict by the staged, current or last run of {@code awaited}. A job without any counts as stopped. */
+    /** The verdict by the staged, current or last run of {@code awaited}. A job without any run counts as stopped. */
     public static Verdict verdictOf(StateReads state, JobKey awaited, Dependency kind) {
         if (stagedRunIndex(state, awaited) > 0) {
             return Verdict.OPEN;

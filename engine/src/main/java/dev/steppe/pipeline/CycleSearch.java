@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * jobs themselves.
  */
 public final class CycleSearch {
-    /** Between new ranks. It can be halved thirty times before all jobs have to be ranked anew. */
+    /** The distance between new ranks. It can be halved thirty times before all jobs have to be ranked anew. */
     private static final long GAP = 1L << 30;
-    /** Leaves room for the gaps of more jobs than a heap holds. */
+    /** The highest rank; it leaves room for the gaps of more jobs than a heap holds. */
     private static final long RANK_MAX = 1L << 61;
 
     private final StateReads state;
@@ -68,17 +68,17 @@ public final class CycleSearch {
         return known == null ? state.cache(new CycleSearch(state)) : known;
     }
 
-    /** How many jobs and dependencies it has visited so far. */
+    /** How many jobs and dependencies the search has visited so far. */
     public long workCount() {
         return workCount;
     }
 
-    /** False if {@code next} certainly is on no cycle in place of the current version of its job. */
+    /** False if {@code next} is certainly not on a cycle once it replaces the current version of its job. */
     public boolean mayBeOnCycle(Job next) {
         return placeBefore(next) == null;
     }
 
-    /** Apply is about to store {@code next} as the current version of its job. */
+    /** Updates the order when apply is about to store {@code next} as the current version of its job. */
     void onVersion(Job next) {
         Step step = steps.get(next.key());
         List<Step> awaited = step == null ? null : placeBefore(next);
@@ -89,7 +89,7 @@ public final class CycleSearch {
         }
     }
 
-    /** Apply removes the job. */
+    /** Updates the order when apply removes the job. */
     void onRemoval(JobKey job) {
         Step step = steps.isEmpty() ? null : steps.get(job);
         if (step != null) {
@@ -111,7 +111,9 @@ public final class CycleSearch {
         return step == null ? null : all;
     }
 
-    /** Reads the job and those before it, as far as they are not in the order yet. Null if they have a cycle. */
+    /**
+     * Adds the job and the jobs upstream of it to the order, unless they are there. Returns null if they have a cycle.
+     */
     private @Nullable Step load(JobKey job) {
         ArrayDeque<Loading> path = new ArrayDeque<>();
         Step first = stepOf(job, path);
@@ -150,7 +152,10 @@ public final class CycleSearch {
         return step;
     }
 
-    /** Changes ranks until that of {@code awaited} is the lower one; false if it comes behind {@code dependent}. */
+    /**
+     * Changes ranks until {@code awaited} has the lower rank; returns false if it depends on {@code dependent}, which
+     * would be a cycle.
+     */
     private boolean placeBefore(Step awaited, Step dependent) {
         while (awaited.rank >= dependent.rank) {
             Search backwards = new Search(awaited, dependent, -1);
@@ -177,7 +182,10 @@ public final class CycleSearch {
         workCount += ordered.size();
     }
 
-    /** Replaces the dependencies of a job. Forgets the jobs that are left without any, so the order ends with them. */
+    /**
+     * Replaces the dependencies of a job. Forgets the jobs that are left without any dependency or dependent, so that
+     * the order does not outlive its pipelines.
+     */
     private void link(Step step, List<Step> awaited) {
         Set<Step> dropped = new LinkedHashSet<>(step.awaited);
         for (Step other : awaited) {

@@ -59,7 +59,10 @@ public final class Dependencies {
                 .orElse("");
     }
 
-    /** Returns how many are not met. Within a run, a met dependency keeps the index of its row. */
+    /**
+     * Stores the dependencies, and returns how many are not met. Within a run, a met dependency keeps the index of its
+     * row.
+     */
     private static int store(StateTx state, JobKey job, List<Binding> bindings, boolean isNewRun, long index) {
         Map<JobKey, Binding> unwritten = new LinkedHashMap<>();
         bindings.forEach(binding -> unwritten.put(binding.awaited(), binding));
@@ -97,7 +100,7 @@ public final class Dependencies {
                 && state.staged(link.other()) == null;
     }
 
-    /** Records the dependencies of a job that runs already as met. */
+    /** Records all dependencies of an adopted job as met, since the job already runs. */
     public static void adopt(ApplyTx entry, JobVersion job) {
         if (hasAny(job) && entry.state().follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
             CycleSearch.of(entry.state()).onVersion(job.spec());
@@ -109,7 +112,7 @@ public final class Dependencies {
         }
     }
 
-    /** Also for a job that is stopped, which may be resumed. */
+    /** Records that a dependency is met, even for a stopped job, which may be resumed. */
     static void meet(ApplyTx entry, JobVersion waiter, Link met) {
         StateTx state = entry.state();
         drop(state, waiter.key(), Role.AWAITS, met.other(), entry.index());
@@ -133,7 +136,10 @@ public final class Dependencies {
         }
     }
 
-    /** Turns the lists in the gates of level 3 into rows. What is decided already becomes due for the leader. */
+    /**
+     * Turns the lists in the gates of level 3 into rows. A gate that is already decided is marked as due for the
+     * leader.
+     */
     public static void migrate(StateTx state, long index) {
         state.forEachJob(spec -> !Binding.kindsOf(spec).isEmpty(), job -> {
             JobGate before = JobGate.of(state, job.key());
@@ -146,7 +152,10 @@ public final class Dependencies {
         });
     }
 
-    /** The gate of a canceled job has forgotten which dependencies were met. */
+    /**
+     * The dependencies that a gate of level 3 implies. The gate of a canceled job no longer records which of them were
+     * met.
+     */
     private static List<Binding> bindingsOf(StateTx state, JobVersion job, JobGate gate) {
         Set<JobKey> listed = new HashSet<>(gate.awaited(job.key().namespace())); // look-up only
         List<Binding> bindings = new ArrayList<>();

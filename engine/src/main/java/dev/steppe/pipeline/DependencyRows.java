@@ -16,13 +16,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The dependencies of runs, as a graph. Each dependency has one row under the dependent job and one under the awaited
  * job, so either job finds it without reading any other. Open and met dependencies have different keys, so the end of a
- * job reads only the open ones. Stateless, any thread.
+ * job reads only the open dependencies. Stateless, any thread.
  *
- * <p>Both rows belong to the dependent. An open dependency goes with that job, a met one with its stored outcome: so a
- * pipeline stays connected although steps in its middle were collected.
+ * <p>Both rows belong to the dependent. An open dependency is removed with that job, and a met dependency with its
+ * stored outcome. So a pipeline stays connected although steps in its middle were collected.
  */
 public final class DependencyRows {
-    /** Apply removes the rows. A value is one byte, {@code s} for a success and {@code e} for an end. */
+    /**
+     * The table of dependencies. Apply removes the rows. A value is one byte, {@code s} for a success and {@code e} for
+     * an end.
+     */
     public static final KeyValueTable<Key, Dependency> TABLE = new KeyValueTable<>(
             "dependency/",
             new KeyCodec<>(DependencyRows::encode, DependencyRows::decode),
@@ -32,7 +35,7 @@ public final class DependencyRows {
     private static final Opaque OF_SUCCESS = Opaque.of("s");
     private static final Opaque OF_END = Opaque.of("e");
 
-    /** What a job is to the other job of a dependency. */
+    /** The role of a job in a dependency. */
     public enum Role {
         /** The dependent, while the dependency is not met. */
         AWAITS("awaits"),
@@ -79,7 +82,10 @@ public final class DependencyRows {
         return after(state, job, role, "", limit);
     }
 
-    /** The same, from behind the dependency with the job {@code afterId} on; empty = from the first on. */
+    /**
+     * Up to {@code limit} dependencies in which the job has this role, after the dependency with the job
+     * {@code afterId}; empty = from the first on.
+     */
     static List<Link> after(StateReads state, JobKey job, Role role, String afterId, int limit) {
         String prefix = TABLE.storedKey(new Key(job, role, ""));
         List<KeyValue> rows = state.keyValues(prefix, prefix + KeyCodec.escaped(afterId), limit);
@@ -92,7 +98,7 @@ public final class DependencyRows {
         return links;
     }
 
-    /** All of them. */
+    /** All dependencies in which the job has this role. */
     public static List<Link> of(StateReads state, JobKey job, Role role) {
         return of(state, job, role, Integer.MAX_VALUE);
     }
@@ -111,7 +117,10 @@ public final class DependencyRows {
         return false;
     }
 
-    /** Whether the link is one of {@code dependent}, and not of a purged job with its key, whose met ones stay. */
+    /**
+     * Whether the link belongs to {@code dependent}, and not to a purged job with the same key, whose met dependencies
+     * stay.
+     */
     static boolean isCurrent(Link link, JobVersion dependent) {
         return link.index() >= dependent.indexes().createIndex();
     }
@@ -121,7 +130,9 @@ public final class DependencyRows {
         return !state.keyValues(TABLE.prefix() + KeyCodec.ofJob(job), "", 1).isEmpty();
     }
 
-    /** Whether any job has a row. One search spares a batch of jobs theirs in a region without pipelines. */
+    /**
+     * Whether any job has a row. In a region without pipelines, this one search saves a search for each job of a batch.
+     */
     public static boolean existIn(StateReads state) {
         return !state.keyValues(TABLE.prefix(), "", 1).isEmpty();
     }
@@ -130,7 +141,7 @@ public final class DependencyRows {
         return kind == Dependency.END ? OF_END : OF_SUCCESS;
     }
 
-    /** Any unknown value counts as the stricter kind. */
+    /** The kind of a stored value. An unknown value counts as the stricter kind. */
     private static Dependency kindOf(Opaque value) {
         return value.equals(OF_END) ? Dependency.END : Dependency.SUCCESS;
     }

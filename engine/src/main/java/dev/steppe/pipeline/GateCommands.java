@@ -53,7 +53,7 @@ public final class GateCommands {
         return KeyValue.refusal(JobGate.TABLE.storedKey(job.key()));
     }
 
-    /** Closes the gate until the start time of {@code stored}, if the version {@code before} had another. */
+    /** Closes the gate until the start time of {@code stored}, if the version {@code before} had another start time. */
     public static void bindStartTime(ApplyTx entry, @Nullable JobVersion before, JobVersion stored) {
         long startMs = stored.spec().settings().valueOf(SpecSettings.START_MS);
         if (startMs != (before == null ? 0 : before.spec().settings().valueOf(SpecSettings.START_MS))) {
@@ -90,7 +90,7 @@ public final class GateCommands {
                         entry,
                         job,
                         job.stopped() ? Evaluation.Trigger.JOB_DEREGISTER : Evaluation.Trigger.QUEUED_ALLOCS);
-                entry.state().noteRun(key); // The raise of the level has left it to this entry to cancel the job.
+                entry.state().noteRun(key); // The raise of the level has left the job's cancellation to this entry.
             }
         }
         return entry.done();

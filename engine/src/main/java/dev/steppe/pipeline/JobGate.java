@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  *
  * @param successes the ids of jobs that still have to succeed: all below level 4, otherwise those that are
  *     {@linkplain #listing listed}
- * @param ends the same for those that only have to end
+ * @param ends the ids of jobs that only have to end, listed like {@code successes}
  * @param sinceIndex below level 4, the entry from which they are awaited; a job that was created later is another job
  * @param failed the id of the job because of which this one was canceled; empty if it was not
  * @param openCount how many dependencies are not met; 0 below level 4
@@ -52,10 +52,10 @@ public record JobGate(
         int openCount,
         boolean isDue,
         long startMs) {
-    /** Of a job without a row. */
+    /** The gate of a job without a row. */
     public static final JobGate OPEN = new JobGate(false, List.of(), List.of(), 0, "");
 
-    /** By the job, which owns the row. */
+    /** The gates, keyed by the job, which owns the row. */
     public static final KeyValueTable<JobKey, JobGate> TABLE = new KeyValueTable<>(
             VerifyView.GATE_PREFIX,
             KeyCodec.JOB,
@@ -101,7 +101,7 @@ public record JobGate(
                 fields.number("StartMs"));
     }
 
-    /** The gate of the job. A row that cannot be read holds it, until a release replaces the row. */
+    /** The gate of the job. A row that cannot be read holds the job, until a release replaces the row. */
     public static JobGate of(VerifyView view, JobKey key) {
         KeyValue row = view.hasGates() ? view.keyValue(TABLE.storedKey(key)) : null;
         JobVersion job = row == null ? null : view.job(key);
@@ -157,7 +157,10 @@ public record JobGate(
         return new JobGate(isHeld, idsOf(open, Dependency.SUCCESS), idsOf(open, Dependency.END), 0, "");
     }
 
-    /** This gate of {@code job} with the first of the dependencies that it counts. Not to be stored. */
+    /**
+     * This gate of {@code job}, listing up to {@code limit} of the dependencies that it counts. The result must not be
+     * stored.
+     */
     private JobGate listing(StateReads state, JobKey job, int limit) {
         if (openCount == 0) {
             return this;
@@ -181,7 +184,7 @@ public record JobGate(
                 .toList();
     }
 
-    /** This gate of {@code job} for programs. Its cost is bounded from level 4 on. */
+    /** The status of this gate of {@code job}, for programs. Its cost is bounded from level 4 on. */
     public DependencyStatus status(StateReads state, JobKey job) {
         return new DependencyStatus(isHeld, awaitedCount(), first(state, job, DependencyStatus.LISTED_MAX), failed);
     }
@@ -239,7 +242,7 @@ public record JobGate(
         return new JobGate(isHeld, successes, ends, sinceIndex, failed, openCount, isDueNow, startMs);
     }
 
-    /** The gate that is closed until this time; 0 = until no time. */
+    /** A copy that is closed until this time; 0 = no start time. */
     public JobGate startingAt(long newStartMs) {
         return new JobGate(isHeld, successes, ends, sinceIndex, failed, openCount, isDue, newStartMs);
     }
@@ -250,8 +253,8 @@ public record JobGate(
     }
 
     /**
-     * Below level 4: without the dependencies that are met; without any if one has {@link #failed}. {@code outcomes} is
-     * a cache.
+     * The gate below level 4 without the dependencies that are met, or without any dependency if one has
+     * {@link #failed}. {@code outcomes} is a cache.
      */
     public JobGate settled(StateReads state, String namespace, Map<JobKey, Outcome> outcomes) {
         Function<String, Outcome> outcomeOf = id -> {

@@ -36,7 +36,7 @@ public record OpenResumption(long seenIndex, long submitTimeMs, int partCount, i
         }
     }
 
-    /** The same resumption with another next job. */
+    /** A copy of the resumption with another next job. */
     public OpenResumption at(int newPart, int newPlace) {
         return new OpenResumption(seenIndex, submitTimeMs, partCount, newPart, newPlace);
     }

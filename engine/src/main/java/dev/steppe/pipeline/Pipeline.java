@@ -55,10 +55,10 @@ public final class Pipeline {
     private @Nullable Refusal refusal;
     private long stepsLeft;
 
-    /** The dependencies in which the job has this role, behind the one with the job {@code afterId}. */
+    /** The dependencies in which the job has this role, after the dependency with the job {@code afterId}. */
     private record Unread(JobKey job, Role role, String afterId) {}
 
-    /** Reads nothing but the given job. {@code admission} checks each job that would run again. */
+    /** Starts at the given job, and reads no other job yet. {@code admission} checks each job that would run again. */
     public Pipeline(StateReads state, JobKey given, Function<Job, @Nullable Refusal> admission) {
         this.state = state;
         this.given = given;
@@ -66,7 +66,10 @@ public final class Pipeline {
         add(given);
     }
 
-    /** Reads on for about so many steps; returns whether all is read, so that the results are valid. */
+    /**
+     * Continues reading for about {@code stepCount} steps; returns whether everything is read, so that the results are
+     * valid.
+     */
     public boolean read(int stepCount) {
         stepsLeft = stepCount == Integer.MAX_VALUE ? Long.MAX_VALUE : stepCount;
         while (stepsLeft > 0 && !unread.isEmpty()) {

@@ -40,7 +40,7 @@ public final class ProgressReader {
     private final JobVersion job;
     private final BatchRun run;
     private final boolean isStrict;
-    /** By group, and by node if the job runs on every node. */
+    /** The names, keyed by group, and by node if the job runs on every node. */
     private final SortedMap<String, Names> byGroup = new TreeMap<>();
 
     private boolean isAnyLive;
@@ -51,7 +51,7 @@ public final class ProgressReader {
         private final @Nullable TaskGroup group;
         private final BitSet running = new BitSet();
         private final BitSet succeeded = new BitSet();
-        /** The last holders that have ended otherwise, and have no successor. */
+        /** The last holders of names that have ended without success, and have no successor. */
         private final SortedMap<Integer, Allocation> vacant = new TreeMap<>();
 
         Names(@Nullable TaskGroup group) {
@@ -95,7 +95,10 @@ public final class ProgressReader {
         return end == null ? Outcome.UNFINISHED : end.outcome();
     }
 
-    /** What {@link #derivedOf} finds; null if the job is unfinished, which mostly takes no reading of allocations. */
+    /**
+     * What {@link #derivedOf} finds; null if the job is unfinished, which can mostly be seen without reading
+     * allocations.
+     */
     public static @Nullable Progress endOf(StateReads state, JobVersion job) {
         if (UnfinishedWork.isFound(state, job)) {
             return null;
@@ -151,7 +154,10 @@ public final class ProgressReader {
         }
     }
 
-    /** No other node does the work that an earlier version of this run has left undone on a node. */
+    /**
+     * Whether an earlier version of this run has left the allocation's work undone on its node. No other node does that
+     * work.
+     */
     private boolean isLeftOnItsNode(AllocationCursor row) {
         return isStrict
                 && job.spec().type().isOnEveryNode()
@@ -182,7 +188,9 @@ public final class ProgressReader {
                 : done.values().stream().anyMatch(names -> names.nextClearBit(0) < wantedCount);
     }
 
-    /** Its latest count above 0 in the stored versions of this run, or of any run if the job has no work left. */
+    /**
+     * The group's latest count above 0 in the stored versions of this run, or of any run if the job has no work left.
+     */
     private int formerCount(String group) {
         for (JobVersion version : state.jobVersions(job.key())) {
             int count = version.spec().group(group).map(TaskGroup::count).orElse(0);
@@ -195,7 +203,7 @@ public final class ProgressReader {
         return 0;
     }
 
-    /** A success that was stopped afterwards runs again. */
+    /** Whether the allocation counts as a success of this run. A success that was stopped afterwards runs again. */
     private boolean hasSucceeded(AllocationCursor row) {
         return job.spec().type().runsToCompletion()
                 && row.hasSucceeded()
@@ -314,7 +322,8 @@ public final class ProgressReader {
     }
 
     /**
-     * The outcome if nothing runs, waits or has failed. A stopped sysbatch job has no count that shows what it lacks.
+     * The outcome if nothing runs, waits or has failed. A stopped sysbatch job has no count that shows which work is
+     * undone.
      */
     private Outcome withoutFailure(boolean isAnyDone) {
         boolean isOnEveryNode = job.spec().type().isOnEveryNode();

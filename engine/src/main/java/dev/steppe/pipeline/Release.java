@@ -20,15 +20,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the end of a job on to the jobs that await it: each is released or canceled. What an entry has no steps left
- * for is stored as a row, and later entries go on with it ({@code engine/docs/internals/bounds.md#pipelines}).
+ * Passes the end of a job on to the jobs that await it: each is released or canceled. If an entry runs out of steps,
+ * the rest is stored as a row, and later entries continue with it ({@code engine/docs/internals/bounds.md#pipelines}).
  *
- * <p>Each part judges by the run that the awaited job has then. If 10,000 jobs await a job that fails, and that job is
- * submitted again after 4,000 were canceled, the other 6,000 await the new run. A stored verdict would cancel them
- * after their owner has submitted them again.
+ * <p>Each part decides by the run that the awaited job has at that time. If 10,000 jobs await a job that fails, and
+ * that job is submitted again after 4,000 were canceled, the other 6,000 await the new run. A stored verdict would
+ * cancel them after their owner has submitted them again.
  *
- * @param originIndex the entry that began it, or the cascade of cancellations to which it belongs
- * @param afterId the last waiting job that it has reached; empty at first
+ * @param originIndex the entry that began the release, or the cascade of cancellations to which it belongs
+ * @param afterId the last waiting job that the release has reached; empty at first
  * @param hadSucceeded whether the job had succeeded; counts only once its outcome is forgotten
  * @param stagedIndex if not 0, no run has ended, but the run that this entry had staged was withdrawn
  */
@@ -68,18 +68,20 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
         return rows.isEmpty() ? null : rows.get(0);
     }
 
-    /** Whether a release is unfinished that entry {@code index} or an earlier one has begun. */
+    /** Whether a release that entry {@code index} or an earlier entry has begun is unfinished. */
     public static boolean isAnyOpenUpTo(StateReads state, long index) {
         KeyValue first = first(state);
         return first != null && first.key().compareTo(TABLE.storedKey(sortable(index + 1))) < 0;
     }
 
-    /** Whether a release is unfinished that entry {@code index} has begun. */
+    /** Whether a release that entry {@code index} has begun is unfinished. */
     public static boolean isAnyOpenOf(StateReads state, long index) {
         return !state.keyValues(TABLE.storedKey(sortable(index)), "", 1).isEmpty();
     }
 
-    /** Releases or cancels the jobs that await one which has ended or was stopped. Costs O(log n) for each of them. */
+    /**
+     * Releases or cancels the jobs that await a job which has ended or was stopped. Costs O(log n) for each of them.
+     */
     public static void begin(ApplyTx entry, JobKey awaited) {
         begin(entry, awaited, entry.index());
     }
@@ -92,8 +94,9 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
     }
 
     /**
-     * Staged versions of {@code awaited} were withdrawn. If they would have begun a run, that run counts as stopped for
-     * the jobs that were bound to it. {@link RunEnds} releases the others, once the command has taken its ids.
+     * Handles the withdrawal of staged versions of {@code awaited}. If they would have begun a run, that run counts as
+     * stopped for the jobs that were bound to it. {@link RunEnds} releases the others, once the command has taken its
+     * ids.
      *
      * @param runIndex {@link Binding#stagedRunIndex} before the withdrawal
      */
@@ -120,7 +123,7 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
         }
     }
 
-    /** Goes on with the oldest releases, while the entry has steps left. Drops a row that cannot be read. */
+    /** Continues the oldest releases, while the entry has steps left. Drops a row that cannot be read. */
     public static void advanceAll(ApplyTx entry) {
         StateTx state = entry.state();
         for (KeyValue row = first(state); row != null && entry.stepsLeft() > 0; row = first(state)) {
@@ -146,7 +149,7 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
         }
     }
 
-    /** Returns what is left for a later entry; null if it is finished. */
+    /** Continues the release, and returns what is left for a later entry; null if it is finished. */
     private @Nullable Release advance(ApplyTx entry) {
         StateTx state = entry.state();
         Verdict ofSuccess = stagedIndex > 0 ? Verdict.FAILED : verdictOfSuccess(state);

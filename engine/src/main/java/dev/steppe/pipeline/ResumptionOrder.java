@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Orders jobs so that each follows those among them that it awaits. Works in portions, and is used by one thread. */
+/**
+ * Orders a set of jobs so that each job follows the jobs that it awaits. Works in portions, and is used by one thread.
+ */
 public final class ResumptionOrder {
     private final SortedMap<JobKey, JobVersion> jobs;
     private final Iterator<JobVersion> unvisited;

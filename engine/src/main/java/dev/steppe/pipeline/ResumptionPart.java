@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * end the parts list the jobs for the response.
  */
 public record ResumptionPart(String namespace, List<String> jobIds) {
-    /** By the resumption and the number of the part. The garbage collector deletes the rows. */
+    /** The parts, by their resumption and their number. The garbage collector deletes the rows. */
     public static final KeyValueTable<String, ResumptionPart> TABLE = new KeyValueTable<>(
             "resumption/",
             KeyCodec.NAME,
@@ -33,7 +33,10 @@ public record ResumptionPart(String namespace, List<String> jobIds) {
     private static final int JOBS_MAX = 1_024;
     /** JSON takes at most six bytes for a character. */
     private static final int CHAR_MAX_BYTES = 6;
-    /** Far longer than the leader takes to store the other parts, or a response to reach its caller. */
+    /**
+     * How long a part is kept: far longer than the leader takes to store the other parts, or a response to reach its
+     * caller.
+     */
     private static final long KEPT_MS = 600_000;
 
     /** Takes an ordered copy. */
@@ -41,7 +44,10 @@ public record ResumptionPart(String namespace, List<String> jobIds) {
         jobIds = List.copyOf(jobIds);
     }
 
-    /** The first part of a list that is not empty. It has at least one job, and otherwise at most {@code bytesMax}. */
+    /**
+     * The first part of a list that is not empty. It has at least one job, and further jobs only up to
+     * {@code bytesMax}.
+     */
     public static ResumptionPart firstOf(List<JobKey> jobs, int bytesMax) {
         List<String> ids = new ArrayList<>();
         long bytes = 0;
@@ -89,7 +95,7 @@ public record ResumptionPart(String namespace, List<String> jobIds) {
         return jobs;
     }
 
-    /** The marks of the garbage collector are the only clock that the state has. */
+    /** Whether the part has expired. The marks of the garbage collector are the only clock that the state has. */
     private static boolean isOrphan(StateReads state, String key, KeyValue row) {
         OpenResumption open = OpenResumption.of(state);
         List<Past.Mark> marks = state.past().marks();

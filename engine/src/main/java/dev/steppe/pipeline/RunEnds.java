@@ -23,7 +23,7 @@ import java.util.List;
  *
  * <p>No command knows that it ends a run. The transaction notes each job whose version it writes, or whose allocation
  * or evaluation ends, and this class settles these jobs after the command. A cancellation writes a version in turn, so
- * it reaches all jobs behind it in further rounds, without recursion, as far as the entry has steps. Settling a job in
+ * it reaches all jobs downstream in further rounds, without recursion, as far as the entry has steps. Settling a job in
  * vain changes nothing, which lets the shortcuts omit the notes of jobs that cannot have ended.
  */
 public final class RunEnds {
@@ -59,7 +59,9 @@ public final class RunEnds {
         }
     }
 
-    /** Writes the outcome, or removes that of a run which goes on again; returns whether it has written one. */
+    /**
+     * Writes the outcome, or removes the outcome of a run that has reopened; returns whether it has written an outcome.
+     */
     private static boolean store(ApplyTx entry, JobVersion job) {
         StateTx state = entry.state();
         KeyValue row = RunOutcomes.row(state, job.key(), job);
@@ -75,7 +77,7 @@ public final class RunEnds {
             return false;
         }
         Opaque value = valueOf(state, job, end);
-        // A row that was written below level 5 is no news only because its reason is a sentence.
+        // A row written below level 5 has its reason as a sentence; that difference alone is not a new outcome.
         boolean isNew =
                 row == null || !(row.value().equals(value) || row.value().equals(RunOutcomes.encode(end, false)));
         if (isNew) {
@@ -96,7 +98,10 @@ public final class RunEnds {
         entry.state().dropKeyValue(row.key(), entry.index());
     }
 
-    /** The allocations of a stopped job may be collected, and then no longer tell how it has ended. */
+    /**
+     * Whether the stored outcome must not be derived again. The allocations of a stopped job may be collected, and then
+     * no longer show how it ended.
+     */
     private static boolean isFinal(StateTx state, JobVersion job, Outcome stored) {
         return job.stopped()
                 ? stored != Outcome.DRAINED
@@ -104,7 +109,8 @@ public final class RunEnds {
     }
 
     /**
-     * The job gets another version. If that has no work left, the same entry stores the outcome again.
+     * Removes the outcome because the job gets another version. If that version has no work left, the same entry stores
+     * the outcome again.
      *
      * @param isRunStopped whether the version belongs to a stopped run; its success then stays, since the allocations
      *     that show it may have been collected
@@ -116,7 +122,7 @@ public final class RunEnds {
         }
     }
 
-    /** The job is about to be purged or collected. Its outcome stays, with the dependencies that it has met. */
+    /** Prepares the purge or collection of a job. Its outcome stays, with the dependencies that it has met. */
     public static void beforeRemoval(ApplyTx entry, JobVersion job) {
         StateTx state = entry.state();
         if (!state.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
@@ -125,7 +131,7 @@ public final class RunEnds {
         CycleSearch.of(state).onRemoval(job.key());
         Backlogs.beforeEnd(entry, job.key());
         if (!RunOutcomes.isFor(job)) {
-            forget(entry, job.key()); // Or an earlier job with this key would pass for this one.
+            forget(entry, job.key()); // Otherwise an earlier job with this key would pass for it.
         } else if (RunOutcomes.row(state, job.key(), job) == null) {
             Progress last = ProgressReader.derivedOf(state, job);
             Progress end = last.outcome() == Outcome.UNFINISHED
@@ -139,7 +145,10 @@ public final class RunEnds {
         }
     }
 
-    /** Skips a job that exists again, has ended again, or whose result has got a reader since the leader named it. */
+    /**
+     * Removes outcomes. Skips a job that exists again, has ended again, or whose result has gained a reader since the
+     * leader named it.
+     */
     public static CommandOutcome forget(ApplyTx entry, Command.ForgetOutcomes command) {
         StateTx state = entry.state();
         boolean hasDependencies = DependencyRows.existIn(state);

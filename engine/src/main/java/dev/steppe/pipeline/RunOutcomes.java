@@ -35,24 +35,26 @@ import org.jspecify.annotations.Nullable;
  * not used, since their buffers need a JVM flag and {@code Planning} does not.
  */
 public final class RunOutcomes {
-    /** By the job. Only {@code ForgetOutcomes} removes the row of a job that is gone. */
+    /** The outcomes, by job. Only {@code ForgetOutcomes} removes the row of a job that is gone. */
     public static final KeyValueTable<JobKey, Progress> TABLE = new KeyValueTable<>(
             VerifyView.OUTCOME_PREFIX,
             KeyCodec.JOB,
             RowCodec.binary(end -> encode(end, true), RunOutcomes::decode),
             KeyValueTable.Owner.none());
 
-    /** Of the failed allocations, and of the drained ones, so that a row stays below 300 KB. */
+    /**
+     * The most failed allocations that a row lists, and the most drained allocations, so that a row stays below 300 KB.
+     */
     static final int LISTED_MAX = 10_000;
 
     private static final int SPELLED_FORMAT = 1;
     private static final int CODED_FORMAT = 2;
-    /** Enough for any success. */
+    /** Enough bytes for any success. */
     private static final int USUAL_BYTES = 16;
 
     private static final int NUMBER_MAX_BYTES = 10;
 
-    /** The position is the stored code. */
+    /** The outcomes, each at the position of its stored code. */
     private static final List<Outcome> CODES =
             List.of(Outcome.SUCCEEDED, Outcome.FAILED, Outcome.DRAINED, Outcome.STOPPED, Outcome.CANCELED);
 
@@ -100,7 +102,9 @@ public final class RunOutcomes {
         return last(state, key, state.job(key));
     }
 
-    /** The same for a caller that has the current version, or null if the job is gone. */
+    /**
+     * Like {@link #last(StateReads, JobKey)}, for a caller that has read {@code job}, which is null if the job is gone.
+     */
     public static @Nullable Progress last(StateReads state, JobKey key, @Nullable JobVersion job) {
         if (job == null) {
             return valueOf(row(state, key, null));
@@ -161,7 +165,9 @@ public final class RunOutcomes {
         out.put(bytes);
     }
 
-    /** As in the log: the sign in the lowest bit, and then seven bits in each byte, the lowest first. */
+    /**
+     * Writes a number as in the log: the sign in the lowest bit, and then seven bits in each byte, the lowest first.
+     */
     static void putNumber(long value, ByteBuffer out) {
         long left = value << 1 ^ value >> 63;
         for (; (left & ~0x7fL) != 0; left >>>= 7) {

@@ -46,7 +46,10 @@ public final class Steps {
         return lastMetIndex > 0 && keepsWorkFromBefore(state, job, lastMetIndex);
     }
 
-    /** 0 if the job has no run. */
+    /**
+     * The entry that began the current run of the awaited job; 0 if it has no run, and {@link Long#MAX_VALUE} if a run
+     * is staged.
+     */
     private static long awaitedBeginIndex(StateReads state, JobKey awaited) {
         if (Binding.stagedRunIndex(state, awaited) > 0) {
             return Long.MAX_VALUE;
@@ -71,7 +74,10 @@ public final class Steps {
         return row == null ? job.indexes().createIndex() : row.modifyIndex();
     }
 
-    /** Whether the job was canceled, and a new run would be too. That run would repeat the steps that await its end. */
+    /**
+     * Whether the job was canceled, and a new run would be canceled too. That run would repeat the steps that await its
+     * end.
+     */
     public static boolean staysCanceled(StateReads state, JobVersion job) {
         return job.stopped()
                 && !JobGate.of(state, job.key()).failed().isEmpty()

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@linkplain RunOutcomes outcome} of a job with a handler has besides its progress
+ * The attempt and the result that the {@linkplain RunOutcomes outcome} of a job with a handler has besides its progress
  * ({@code engine/docs/internals/task-states.md#tasks-with-a-handler}). The report of a success leaves the result in a
  * field of its allocation, and the entry that ends the run moves it here. That is nearly always the same entry.
  *
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * differs from its default, and then the outcome in format 1 or 2.
  *
  * @param attempt the number of the last attempt; 0 if the task was never placed
- * @param result empty unless it has succeeded
+ * @param result empty unless the task has succeeded
  */
 public record TaskEnd(int attempt, Opaque result) {
     static final int FORMAT = 3;
@@ -41,7 +41,10 @@ public record TaskEnd(int attempt, Opaque result) {
         return value.lengthBytes() > 0 && value.byteAt(0) == FORMAT;
     }
 
-    /** The end in a row of outcomes; null if there is no row, it is that of another job, or it cannot be read. */
+    /**
+     * The end in a row of outcomes; null if there is no row, the row is of a job without a handler, or it cannot be
+     * read.
+     */
     public static @Nullable TaskEnd of(@Nullable KeyValue row) {
         try {
             return row != null && isIn(row) ? take(ByteBuffer.wrap(row.value().bytes())) : null;
@@ -62,7 +65,7 @@ public record TaskEnd(int attempt, Opaque result) {
                 : 1 + rows.history().tracker().attempts().size();
     }
 
-    /** The end of a run that is over. Its result leaves the allocation, so that the state has it once. */
+    /** The end of a run that is over. Removes the result from the allocation, so that the state stores it only once. */
     static TaskEnd takeFromAllocations(StateTx state, JobKey job) {
         AllocationId holder = succeededOf(state, job);
         Opaque result =
@@ -73,7 +76,10 @@ public record TaskEnd(int attempt, Opaque result) {
         return new TaskEnd(attemptOf(state, job), result);
     }
 
-    /** The run goes on, and the row is about to be dropped. Its next end finds the result in the allocation again. */
+    /**
+     * Moves the result back to the allocation before the row of a reopened run is dropped, so that the run's next end
+     * finds it there.
+     */
     static void returnToAllocation(StateTx state, JobKey job, KeyValue row) {
         TaskEnd end = of(row);
         AllocationId holder = end == null ? null : succeededOf(state, job);

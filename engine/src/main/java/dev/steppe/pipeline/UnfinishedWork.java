@@ -13,13 +13,13 @@ import dev.steppe.state.StateReads;
 import java.util.List;
 
 /**
- * Shows that a run is not over without reading all its allocations. Apply asks at every end of an allocation, so a full
- * read would make a large job quadratic. Stateless, any thread.
+ * Shows that a run is not over without reading all its allocations. Apply checks this at every end of an allocation, so
+ * a full read would make a large job quadratic. Stateless, any thread.
  *
- * <p>The state has an index of the live allocations, but none of those that are shutting down or await a retry. One of
- * them is enough, so the search visits the rows in a scattered order. If {@code w} of {@code n} rows qualify, it finds
- * one after about {@code n / w} reads, wherever they lie. As {@code w} falls from {@code n} to 1, that averages
- * {@code ln n} reads, or 10 for a job of 10,000.
+ * <p>The state has an index of the live allocations, but none of those that are shutting down or await a retry. Finding
+ * one such allocation is enough, so the search visits the rows in a scattered order. If {@code w} of {@code n} rows
+ * qualify, it finds one after about {@code n / w} reads, wherever they lie. As {@code w} falls from {@code n} to 1,
+ * that averages {@code ln n} reads, or 10 for a job of 10,000.
  */
 final class UnfinishedWork {
     /** The fraction of the golden ratio in 32 bits. No other stride spreads its first steps more evenly. */
@@ -27,7 +27,10 @@ final class UnfinishedWork {
 
     private UnfinishedWork() {}
 
-    /** False if the run may be over, which only a {@link ProgressReader} can tell. */
+    /**
+     * Whether unfinished work was found. False if the run may be over, which only a {@link ProgressReader} can
+     * determine.
+     */
     static boolean isFound(StateReads state, JobVersion job) {
         AllocationCursor rows = state.cursorOfJob(job.key());
         return rows.nextLive(0)
@@ -35,7 +38,7 @@ final class UnfinishedWork {
                 || (state.follows(ApplyRule.RUNS_HAVE_OUTCOMES) && isAnyAwaited(state, job, rows));
     }
 
-    /** Whether some name has never had an allocation. Only a gang ends nevertheless. */
+    /** Whether some name has never had an allocation. Only a gang can end in spite of that. */
     private static boolean lacksAllocations(JobVersion job, AllocationCursor rows) {
         List<TaskGroup> groups = job.spec().groups();
         long nameCount = 0;
@@ -47,7 +50,7 @@ final class UnfinishedWork {
                 && !job.spec().isGang();
     }
 
-    /** An odd stride reaches every position below a power of two. */
+    /** Whether an allocation's end or retry is awaited. An odd stride reaches every position below a power of two. */
     private static boolean isAnyAwaited(StateReads state, JobVersion job, AllocationCursor rows) {
         int size = rows.count() == 0 ? 0 : Integer.highestOneBit(2 * rows.count() - 1);
         int stride = (int) ((size * GOLDEN) >>> 32) | 1;
@@ -68,7 +71,10 @@ final class UnfinishedWork {
         return (job.stopped() ? row.isShuttingDown() : row.isOverdue()) && !row.isHung();
     }
 
-    /** A gang may have given up because of another member. */
+    /**
+     * Whether the allocation has failed and will be retried. Never true in a gang, which may have given up because of
+     * another member.
+     */
     private static boolean awaitsRetry(StateReads state, JobVersion job, AllocationCursor row) {
         if (row.status().client() != ClientStatus.FAILED
                 || row.isServerTerminal()
@@ -89,7 +95,7 @@ final class UnfinishedWork {
                 && !followsSuccess(state, failed);
     }
 
-    /** A predecessor that was disconnected may have done the work. */
+    /** Whether a predecessor has succeeded. A predecessor that was disconnected may have done the work. */
     private static boolean followsSuccess(StateReads state, Allocation failed) {
         AllocationId id = failed.previous();
         while (id != null) {

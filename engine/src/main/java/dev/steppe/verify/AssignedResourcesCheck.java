@@ -48,7 +48,10 @@ final class AssignedResourcesCheck {
                 : "it may use " + held.memoryMaxMb() + " MiB of memory, must be " + memoryMaxMb;
     }
 
-    /** The first resource that is already taken, possibly by the same placement, or null; takes those before it. */
+    /**
+     * Marks the parts of the placement as taken, up to the first part that is not free. Returns the message for that
+     * part, which the placement itself may have taken; null if all are free.
+     */
     static @Nullable String take(Held held, Occupancy occupancy) {
         List<Held> parts = new ArrayList<>();
         held.ports().forEach(port -> parts.add(new Held(List.of(port), List.of(), List.of(), 0)));

@@ -61,7 +61,10 @@ final class BudgetCheck {
         return null;
     }
 
-    /** A replacement that gives way to its reconnected original takes nothing from the group. */
+    /**
+     * How many replicas the group may lack after this stop. A replacement that gives way to its reconnected original
+     * takes nothing from the group.
+     */
     private static int limitOf(PlanContext context, Plan.Stop stop, TaskGroup group, Set<Slot> contested) {
         Job job = context.job().spec();
         StoredMove move = stop.reason() == StopReason.MIGRATING ? MovesUnderWay.of(context.view(), stop.id()) : null;
@@ -87,8 +90,8 @@ final class BudgetCheck {
     }
 
     /**
-     * Whether the allocation at the cursor stands in for one that was disconnected, through others that have ended. If
-     * one of these was evicted, only the name shows that.
+     * Whether the allocation at the cursor replaces a disconnected allocation, possibly through a chain of replacements
+     * that have ended. If one of those was evicted, only the name shows the link.
      */
     private static boolean followsReconnecting(PlanContext context, Set<Slot> contested) {
         AllocationCursor row = context.allocations().rows();
@@ -120,7 +123,10 @@ final class BudgetCheck {
                 && !MovesUnderWay.isOnTrial(view, row);
     }
 
-    /** A new version spares such a replica, which may already serve. A move does not. */
+    /**
+     * Whether an update stops a replica whose health is not decided yet. A new version spares such a replica, which may
+     * already serve. A move does not.
+     */
     private static boolean awaitsVerdict(PlanContext context, Plan.Stop stop, AllocationCursor row) {
         VerifyView view = context.view();
         JobKey job = context.plan().job();

@@ -83,7 +83,7 @@ final class DeploymentCheck {
             TaskGroup group = groups.get(next++);
             boolean isEverywhere = job.spec().type().isOnEveryNode();
             long totalMin = newOf(plan, goal.group(), new JobAllocations(view, plan.job()));
-            // What is replaced early matters only to a goal above the count.
+            // Early replacements matter only to a goal above the count.
             boolean isWithinCount = goal.desiredTotal() >= totalMin && goal.desiredTotal() <= group.count();
             long totalMax = isEverywhere
                     ? (long) group.count() * view.nodeCount()

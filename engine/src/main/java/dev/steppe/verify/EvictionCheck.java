@@ -70,7 +70,10 @@ final class EvictionCheck {
                         .isAllowedFor(context.job().spec().type());
     }
 
-    /** A gang may have got members since the planner read it. One place evicts all, so that none is left alone. */
+    /**
+     * Verifies that one place evicts all live members of a gang, so that none is left alone. The gang may have gained
+     * members since the planner read it.
+     */
     private static @Nullable String ofGangs(PlanContext context) {
         Map<AllocationId, Integer> places = new HashMap<>(); // never iterated
         context.plan().evictions().forEach(eviction -> places.put(eviction.id(), eviction.place()));
@@ -147,7 +150,10 @@ final class EvictionCheck {
         return own == null ? context.view().job(victim.slot().job()) : own;
     }
 
-    /** The live allocations that are evicted for place {@code row}. Those that have ended already need no eviction. */
+    /**
+     * The live allocations that are evicted for place {@code row}. Allocations that have already ended need no
+     * eviction.
+     */
     static List<Allocation> victims(PlanContext context, int row) {
         List<Plan.Eviction> evictions = context.plan().evictions();
         if (evictions.isEmpty()) {

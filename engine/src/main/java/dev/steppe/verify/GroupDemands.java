@@ -12,7 +12,7 @@ import dev.steppe.model.job.TaskGroup;
 /**
  * What each placement of a group needs, as far as that follows from the job's template.
  *
- * @param requested the resources that it takes from its node
+ * @param requested the resources that a placement takes from its node
  * @param memoryMaxMb its limit where memory may be oversubscribed; 0 = as requested, -1 = unlimited
  * @param hasNodeParts whether it requests ports, cores, devices or named amounts of its node
  * @param limits what it takes of the region's limits
@@ -20,7 +20,7 @@ import dev.steppe.model.job.TaskGroup;
  */
 record GroupDemands(
         GroupResources requested, int memoryMaxMb, boolean hasNodeParts, NamedAmounts limits, boolean hasConstraints) {
-    /** Whether it requests anything but processors, memory and disk. */
+    /** Whether the group requests anything but processors, memory and disk. */
     boolean hasParts() {
         return hasNodeParts || !limits.isEmpty();
     }

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored allocations of a plan's job, and what the plan does to each. Creates no records: all methods that return a
- * cursor return the same one, so a look-up ends the use of the one before. Used for one plan.
+ * cursor return the same one, so each look-up invalidates the result of the previous look-up. Used for one plan.
  */
 final class JobAllocations {
-    /** The plan stops it or updates it in place. */
+    /** The plan stops the allocation or updates it in place. */
     static final int CHANGED = 1 << 4;
 
-    /** A placement of the plan replaces it. */
+    /** A placement of the plan replaces the allocation. */
     static final int REPLACED = 1 << 5;
 
-    /** The plan marks it as disconnected, and its node is not ready. */
+    /** The plan marks the allocation as disconnected, and its node is not ready. */
     static final int DISCONNECTED = 1 << 6;
 
     private static final int STOP_MASK = CHANGED - 1;
@@ -33,7 +33,7 @@ final class JobAllocations {
     private final JobKey job;
     private @Nullable AllocationCursor rows;
 
-    /** By position: the flags above, and below them the position in {@link #STOP_REASONS} plus 1. */
+    /** The notes, by position: the flags above, and below them the position in {@link #STOP_REASONS} plus 1. */
     private byte @Nullable [] notes;
 
     JobAllocations(VerifyView view, JobKey job) {
@@ -61,7 +61,7 @@ final class JobAllocations {
         return cursor;
     }
 
-    /** The same for an allocation that an earlier check has found. */
+    /** The cursor at an allocation that an earlier check has found. */
     AllocationCursor known(AllocationId id) {
         AllocationCursor row = find(id);
         if (row == null) {
@@ -91,7 +91,7 @@ final class JobAllocations {
         return stopReasonAt(rows().position());
     }
 
-    /** The same for any allocation. Does not move the cursor. */
+    /** Why the plan stops the allocation with this id; null if it does not. Does not move the cursor. */
     @Nullable
     StopReason stopReasonOf(AllocationId id) {
         return notes == null ? null : stopReasonAt(rows().positionOf(id));

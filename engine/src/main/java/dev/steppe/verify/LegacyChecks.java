@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The checks of embedders in the verification of plans below {@link ApplyRule#RUNS_NO_PLUGINS}. The log does not record
- * what they answered, and they may have changed since. A row that no planner with the present checks would have written
- * passed other checks, and is kept. Any other refusal may be the original one, and stands. Owned by one thread.
+ * their results, and they may have changed since. A row that no planner with the present checks would have written
+ * passed other checks, and is kept. Any other refusal may be the original refusal, and is upheld. Owned by one thread.
  */
 public final class LegacyChecks {
-    /** In place of the row of a placement. */
+    /** The row number that marks an update in place instead of a placement. */
     public static final int UPDATE = -1;
 
     private final Supplier<PluginChecks> checks;
@@ -34,9 +34,9 @@ public final class LegacyChecks {
     private @Nullable TaskGroup latestGroup;
 
     /**
-     * A check refuses the node of a row.
+     * A check's refusal of the node of a row.
      *
-     * @param row of the plan's placements, or {@link #UPDATE}
+     * @param row the row in the plan's placements, or {@link #UPDATE}
      */
     public record Objection(Plan plan, int row, String nodeId, String reason) {}
 
@@ -46,7 +46,7 @@ public final class LegacyChecks {
         void onObjection(Objection objection, boolean isKept);
     }
 
-    /** {@code checks} is called only for plans of a lower level. */
+    /** Creates the checks; {@code checks} is called only for plans below {@link ApplyRule#RUNS_NO_PLUGINS}. */
     public LegacyChecks(Supplier<PluginChecks> checks, Listener listener) {
         this.checks = checks;
         this.listener = listener;
@@ -70,7 +70,7 @@ public final class LegacyChecks {
         return isKept ? null : reason;
     }
 
-    /** The planner's view had at least this entry. */
+    /** A lower bound of the index of the planner's view. */
     private static long leastPlannedIndex(PlanContext context) {
         Plan plan = context.plan();
         Evaluation evaluation = Objects.requireNonNull(context.view().evaluation(plan.evalId()));

@@ -73,7 +73,10 @@ final class MoveCheck {
         return null;
     }
 
-    /** From level 5 on, the move of a marked allocation lasts until the leader has seen the mark. */
+    /**
+     * Whether the allocation is marked to migrate. From level 5 on, the move of a marked allocation lasts until the
+     * leader has seen the mark.
+     */
     private static boolean mustLeave(PlanContext context, AllocationId id) {
         return context.view().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)
                 && context.allocations().known(id).transition().migrate();

@@ -28,12 +28,15 @@ final class NamedAmountsCheck {
     private final Map<Integer, NamedAmounts> takenOn = new HashMap<>(); // look-up only
     private final Set<AllocationId> succeeded = new HashSet<>(); // look-up only
     private final boolean countsOnlyLive;
-    /** If only live allocations count, less what the plan stops and evicts. */
+    /**
+     * What the accepted placements take of the limits. If only live allocations count, the plan's stops and evictions
+     * are subtracted.
+     */
     private NamedAmounts takenOfLimits = NamedAmounts.NONE;
 
-    private @Nullable NamedAmounts shuttingDown; // null until a limit lacks room beside them
+    private @Nullable NamedAmounts shuttingDown; // null until a limit lacks room if they are counted
 
-    /** {@code evicted}: the allocations that are evicted so far; the caller keeps them up to date. */
+    /** Creates the check. {@code evicted} has the allocations evicted so far; the caller keeps it up to date. */
     NamedAmountsCheck(PlanContext context, Set<AllocationId> evicted) {
         this.context = context;
         this.evicted = evicted;
@@ -47,7 +50,7 @@ final class NamedAmountsCheck {
         }
     }
 
-    /** A victim gives back so much of the limits; negative amounts revert that. */
+    /** Releases the amounts of the limits that a victim holds; negative amounts revert that. */
     void evict(NamedAmounts ofLimits) {
         takenOfLimits = countsOnlyLive ? takenOfLimits.minus(ofLimits) : takenOfLimits;
     }
@@ -111,7 +114,10 @@ final class NamedAmountsCheck {
         Optional.ofNullable(context.places().previous(row)).ifPresent(succeeded::add);
     }
 
-    /** A successor inherits from the allocation that the plan stops for it, and starts after the end of that. */
+    /**
+     * The amounts of the limits that place {@code row} needs. A successor inherits the amounts of the allocation that
+     * the plan stops for it, and starts after that allocation has ended.
+     */
     private NamedAmounts needOfLimits(int row) {
         NamedAmounts need = context.places().held(row).limits();
         AllocationId id = context.places().previous(row);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The free capacity of nodes after a plan's own stops and earlier placements. Reads each node of the view once. Reused
- * for one plan after another; one owner.
+ * for one plan after another; used by one thread.
  */
 final class NodeFreeCapacity {
     private static final int PLAN = 0;
@@ -19,7 +19,7 @@ final class NodeFreeCapacity {
     private static final int DISK = 3;
     private static final int WIDTH = 4;
 
-    /** By ordinal, side by side: the number of the plan that last read the node, and its free amounts. */
+    /** For each node ordinal, side by side: the number of the plan that last read the node, and its free amounts. */
     private int[] free = new int[WIDTH * 256];
 
     private int planNumber;

@@ -28,7 +28,7 @@ final class OccupancyCheck {
     private final Int2IntHashMap latestRowOn = new Int2IntHashMap(NO_ROW); // by the node's ordinal; never iterated
     private final int[] rowBefore;
 
-    /** {@code evicted}: the allocations that are evicted so far; the caller keeps them up to date. */
+    /** Creates the check. {@code evicted} has the allocations evicted so far; the caller keeps it up to date. */
     OccupancyCheck(PlanContext context, Set<AllocationId> evicted) {
         this.context = context;
         this.evicted = evicted;
@@ -101,7 +101,7 @@ final class OccupancyCheck {
 
     /**
      * Whether the placement holds no cores and devices, and only port numbers that nothing on its node uses on any
-     * address. That is the rule, and needs no {@link Occupancy}.
+     * address. That is the usual case, and needs no {@link Occupancy}.
      */
     private boolean hasOnlyUnusedPorts(Held held, NodeRow node) {
         List<Held.Port> ports = held.ports();
@@ -135,7 +135,10 @@ final class OccupancyCheck {
         return -1;
     }
 
-    /** A replacement often gets the ports of its predecessor, which is gone. */
+    /**
+     * Whether an allocation that stays holds either port. A replacement often gets the ports of its predecessor, which
+     * is gone.
+     */
     private boolean holdsAny(AllocationCursor rows, int number, int other) {
         while (rows.nextWithPort(number, other)) {
             if (rows.isTerminal() || !isGone(rows.id())) {

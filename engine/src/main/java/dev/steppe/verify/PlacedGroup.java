@@ -55,7 +55,7 @@ record PlacedGroup(
                 context.liveOf(name));
     }
 
-    /** The limit differs from the request only if memory oversubscription is enabled. */
+    /** The memory limit of a placement. It differs from the request only if memory oversubscription is enabled. */
     private static int memoryMaxMb(VerifyView view, JobVersion version, int limitMb) {
         boolean isAllowed = limitMb != 0
                 && view.config().in(view.pool(version.spec().nodePool())).memoryOversubscription();

@@ -32,10 +32,10 @@ final class PlacementCheck {
     private final JobTemplateCache<GroupDemands> demands;
     private final Set<AllocationId> evicted; // never iterated
     private @Nullable OccupancyCheck occupancy; // null until a placement needs it
-    private @Nullable NamedAmountsCheck namedAmounts; // the same
+    private @Nullable NamedAmountsCheck namedAmounts; // null until a placement needs it
     private @Nullable PlacedGroup latestKind;
 
-    /** {@code capacity} includes the resources that the plan's stops free. */
+    /** Creates the check; {@code capacity} includes the resources that the plan's stops free. */
     PlacementCheck(
             PlanContext context,
             NodeFreeCapacity capacity,
@@ -87,8 +87,8 @@ final class PlacementCheck {
 
     /**
      * Accepts the placements that follow place {@code row} and {@linkplain PlaceColumns#repeats repeat} it, as long as
-     * that is certain: its version and node are verified, which leaves name, count, score and capacity. Returns the
-     * next row for {@link #ofPlace}.
+     * that is certain: its version and node are verified, so only name, count, score and capacity remain to be checked.
+     * Returns the next row for {@link #ofPlace}.
      */
     int acceptRepeats(int row) {
         int next = row + 1;
@@ -145,7 +145,10 @@ final class PlacementCheck {
                 : context.nameOf(row) + " is one more than group " + places.group(row) + " may have";
     }
 
-    /** The serving version beside canaries keeps its own count if that is higher. */
+    /**
+     * The most allocations that the group may have. The serving version beside canaries keeps its own count if that is
+     * higher.
+     */
     private int countMax(TaskGroup wanted, PlacedGroup kind) {
         boolean isServing = kind.version().version() != context.job().version() && !context.isHalted();
         return isServing && context.view().follows(ApplyRule.SERVING_VERSION_KEEPS_ITS_COUNT)
@@ -153,7 +156,10 @@ final class PlacementCheck {
                 : wanted.count();
     }
 
-    /** A canary skips the names that are in use, and a replacement keeps the name of its predecessor. */
+    /**
+     * Whether the ordinal may be beyond the count. A canary skips the names that are in use, and a replacement keeps
+     * the name of its predecessor.
+     */
     private boolean mayExceedCount(int row, TaskGroup wanted) {
         int ordinal = places.ordinal(row);
         if (places.canary(row)
@@ -190,7 +196,10 @@ final class PlacementCheck {
         return context.nameOf(row) + " of version " + places.jobVersion(row) + ", must be of " + wanted;
     }
 
-    /** After a version was given up in its rollout, lost allocations are replaced with the stable version. */
+    /**
+     * Why the place is refused for a halted version, or null. After a version was given up in its rollout, lost
+     * allocations are replaced with the stable version.
+     */
     private @Nullable String ofHalted(int row) {
         JobVersion stable = context.view().stableVersion(context.plan().job());
         JobVersion fallback =
@@ -206,7 +215,10 @@ final class PlacementCheck {
                 : null;
     }
 
-    /** While canaries are being tried, other placements must run a version that was promoted or needed no canaries. */
+    /**
+     * Whether the place may run an earlier version. While canaries are being tried, other placements must run a version
+     * that was promoted or needed no canaries.
+     */
     private boolean isBesideCanaries(int row, JobVersion version, TaskGroup group) {
         TaskGroup now = context.job().spec().group(group.name()).orElse(null);
         Deployment.GroupState state = context.groupState(group.name());

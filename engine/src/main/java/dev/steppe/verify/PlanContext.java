@@ -58,7 +58,7 @@ final class PlanContext {
             this.group = group;
         }
 
-        /** How many more allocations that are no canaries the group may have. */
+        /** How many more allocations that are not canaries the group may have. */
         int roomUpTo(int countMax) {
             return Math.max(0, countMax - regular);
         }
@@ -110,7 +110,7 @@ final class PlanContext {
         return view;
     }
 
-    /** Its placements. */
+    /** The placements of the plan. */
     PlaceColumns places() {
         return places;
     }
@@ -120,7 +120,7 @@ final class PlanContext {
         return new Allocation.Slot(plan.job(), places.group(row), places.ordinal(row)).name();
     }
 
-    /** The allocations of its job. */
+    /** The allocations of the plan's job. */
     JobAllocations allocations() {
         return allocations;
     }
@@ -133,7 +133,7 @@ final class PlanContext {
     /**
      * Why {@code node} is not feasible for {@code group} of {@code spec}, or null.
      *
-     * @param row of the placement, or {@link LegacyChecks#UPDATE}
+     * @param row the row of the placement, or {@link LegacyChecks#UPDATE}
      */
     @Nullable
     String infeasibility(int row, Job spec, TaskGroup group, NodeRow node) {
@@ -210,8 +210,9 @@ final class PlanContext {
     }
 
     /**
-     * Whether the current version was given up in its multiregion rollout: it gets no new allocations, and lost ones
-     * are replaced with the newest stable version. Jobs of one region keep running a version whose deployment failed.
+     * Whether the current version was given up in its multiregion rollout: it gets no new allocations, and lost
+     * allocations are replaced with the newest stable version. Jobs of one region keep running a version whose
+     * deployment failed.
      */
     boolean isHalted() {
         return FailedVersions.isHalted(job(), planned.latest(), view);

@@ -58,7 +58,10 @@ import org.jspecify.annotations.Nullable;
  * needs an apply level.
  */
 public final class PlanVerifier implements Verifier {
-    /** A gang yields to another only after this wait for a member. That loses work, so a node has time to return. */
+    /**
+     * How long a gang waits for a member before it yields to another gang. Yielding loses work, so the wait gives a
+     * node time to return.
+     */
     public static final long GANG_YIELDS_AFTER_MS = 3_600_000;
 
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();
@@ -66,7 +69,7 @@ public final class PlanVerifier implements Verifier {
     private final JobTemplateCache<GroupDemands> demands = new JobTemplateCache<>();
     private final LegacyChecks legacyChecks;
 
-    /** With the installed checks for plans below level 3. */
+    /** A verifier that uses the installed checks for plans below level 3. */
     public PlanVerifier() {
         this(new LegacyChecks(PluginChecks::installed, (objection, isKept) -> {}));
     }

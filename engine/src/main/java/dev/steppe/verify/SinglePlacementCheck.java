@@ -28,7 +28,8 @@ public final class SinglePlacementCheck {
     /**
      * The first group of a template, which is mostly its only one.
      *
-     * @param conditions null unless its allocations need only amounts, limits, and a node that meets these
+     * @param conditions the conditions on the node; null unless the group's allocations need only amounts, limits, and
+     *     a node that meets these conditions
      */
     private record FirstGroup(
             String name,
@@ -39,9 +40,9 @@ public final class SinglePlacementCheck {
             @Nullable Numbered conditions) {}
 
     /**
-     * The resources that place {@code row}, a plain one and all of its plan, takes from {@code node}; null if it is not
-     * of the first group, or not certain to be accepted. {@code job} is the basis of the plan, and has neither
-     * allocations nor deployments.
+     * The resources that place {@code row} takes from {@code node}; null if the place is not of the first group, or not
+     * certain to be accepted. The place is plain, and is the whole plan. {@code job} is the basis of the plan, and has
+     * neither allocations nor deployments.
      */
     public @Nullable Resources amountOf(Job job, PlaceColumns places, int row, NodeRow node, VerifyView view) {
         FirstGroup group = plainGroupOf(job, node, view);
@@ -57,7 +58,7 @@ public final class SinglePlacementCheck {
 
     /**
      * The resources that an allocation of the job's first group takes, if its placement on {@code node} needs only free
-     * capacity, room in its quota and limits, and a free name; else null. Hand-overs follow this answer, so a change
+     * capacity, room in its quota and limits, and a free name; else null. Hand-overs depend on this result, so a change
      * needs an apply level.
      */
     public @Nullable Resources plainAmountOf(Job job, NodeRow node, VerifyView view) {

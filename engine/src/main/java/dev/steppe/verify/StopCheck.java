@@ -133,7 +133,7 @@ final class StopCheck {
         return own != null && SpecDifference.changesOnlyTimeLimit(own.spec(), spec, wanted.name());
     }
 
-    /** Leaves the cursor at the allocation, unless there is a reason. */
+    /** Why the plan may not name this allocation, or null. If null, the cursor is left at the allocation. */
     private static @Nullable String ofId(PlanContext context, AllocationId id) {
         if (context.allocations().find(id) == null) {
             Allocation other = context.view().allocation(id);
@@ -185,7 +185,7 @@ final class StopCheck {
                         + stop.reason().text();
     }
 
-    /** Whether it replaced an allocation that is still live. */
+    /** Whether the allocation replaced an allocation that is still live. */
     private static boolean isSuccessor(PlanContext context, AllocationCursor row) {
         AllocationId id = row.previous();
         AllocationCursor previous = id == null ? null : context.allocations().find(id);
@@ -218,7 +218,10 @@ final class StopCheck {
                 && context.view().follows(ApplyRule.ENDS_ARE_NOT_LOST);
     }
 
-    /** A failure of batch work may be its job's outcome. A move or a loss would undo that, and cost no attempt. */
+    /**
+     * Whether batch work has failed without being stopped. That failure may be its job's outcome. A move or a loss
+     * would undo that, and cost no attempt.
+     */
     private static boolean hasFailedByItself(PlanContext context, AllocationCursor row) {
         return row.status().client() == ClientStatus.FAILED
                 && !row.isServerTerminal()

@@ -8,8 +8,8 @@ import dev.steppe.model.placement.PlaceColumns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies that a plan places a gang that requires a topology on one value: that of the members that stay, if there are
- * any. Their nodes may have changed since the planner read them.
+ * Verifies that a plan places a gang that requires a topology on nodes with one value of the topology's attribute. If
+ * any members stay, it must be their value. Their nodes may have changed since the planner read them.
  */
 final class TopologyCheck {
     private TopologyCheck() {}
