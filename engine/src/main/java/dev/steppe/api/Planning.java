@@ -20,9 +20,9 @@ import dev.steppe.offline.PlanningSize;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.runtime.HeapRoom;
+import dev.steppe.search.fleet.EmbedderTerms;
+import dev.steppe.search.fleet.EmbedderTerms.Term;
 import dev.steppe.search.fleet.FleetSearch.Defaults;
-import dev.steppe.search.fleet.OwnTerms;
-import dev.steppe.search.fleet.OwnTerms.Term;
 import dev.steppe.search.spi.ArrangementCost;
 import dev.steppe.search.spi.ArrangementRule;
 import dev.steppe.search.spi.Inventory;
@@ -68,7 +68,7 @@ public final class Planning {
         algorithm = from.algorithm;
         limits = new TreeMap<>(from.limits);
         PluginChecks checks = new PluginChecks(from.checks);
-        OwnTerms own = new OwnTerms(
+        EmbedderTerms own = new EmbedderTerms(
                 from.loadCosts, from.placementCosts, from.arrangementCosts, from.rules, List.copyOf(from.transients));
         planner = new BatchPlanner(
                 List.copyOf(from.scorers), checks, own, new Defaults(from.seed, from.effort), HeapRoom::require);

@@ -41,13 +41,13 @@ final class Satisfiability implements ImpossibleConditions {
     private static final DeviceGroup DEVICE = new DeviceGroup("vendor", "type", "name", List.of(), new TreeMap<>());
 
     @Override
-    public @Nullable Breach ofCondition(Constraint condition, Subject subject) {
+    public @Nullable Violation ofCondition(Constraint condition, Subject subject) {
         Operator operator = condition.operator();
         if (operator == Operator.OTHER) {
             String meant = meant(condition.operand());
             return meant.isEmpty() // The rules for jobs already report an unknown operator.
                     ? null
-                    : new Breach(
+                    : new Violation(
                             OPERATOR,
                             "is " + condition.operand() + "; write " + meant + ", or another one of "
                                     + String.join(", ", Operator.words()));
@@ -58,21 +58,21 @@ final class Satisfiability implements ImpossibleConditions {
             return null;
         }
         if (isNeeded && isUnknown(condition.left(), subject)) {
-            return new Breach(LEFT, names(subject).violation(condition.left()));
+            return new Violation(LEFT, names(subject).violation(condition.left()));
         }
         if (operator == Operator.IS_SET || operator == Operator.DISTINCT_PROPERTY) {
             return null;
         }
         if (operator == Operator.IS_NOT_SET) {
             return isAlwaysSet(condition.left(), subject)
-                    ? new Breach(LEFT, "is " + condition.left() + ", which is set everywhere; name an attribute")
+                    ? new Violation(LEFT, "is " + condition.left() + ", which is set everywhere; name an attribute")
                     : null;
         }
         if (isNeeded && isUnknown(condition.right(), subject)) {
-            return new Breach(RIGHT, names(subject).violation(condition.right()));
+            return new Violation(RIGHT, names(subject).violation(condition.right()));
         }
         String violation = isLiteral(condition.right()) ? ofRight(operator, condition.right(), subject) : "";
-        return violation.isEmpty() ? ofSides(condition, subject) : new Breach(RIGHT, violation);
+        return violation.isEmpty() ? ofSides(condition, subject) : new Violation(RIGHT, violation);
     }
 
     @Override
@@ -107,19 +107,19 @@ final class Satisfiability implements ImpossibleConditions {
     }
 
     /** What is wrong if both sides are the same on every node. */
-    private static @Nullable Breach ofSides(Constraint condition, Subject subject) {
+    private static @Nullable Violation ofSides(Constraint condition, Subject subject) {
         Operator operator = condition.operator();
         boolean isOfDifference =
                 operator == Operator.NOT_EQUAL || operator == Operator.LESS || operator == Operator.GREATER;
         if (isOfDifference && condition.left().equals(condition.right())) {
-            return new Breach(RIGHT, "is what LTarget is, so that they never differ; name what to compare it with");
+            return new Violation(RIGHT, "is what LTarget is, so that they never differ; name what to compare it with");
         }
         boolean isConstant = isConstant(condition.left(), subject) && isConstant(condition.right(), subject);
         if (!isConstant || holds(condition, subject)) {
             return null;
         }
         String meant = names(subject).suggestion(condition.left());
-        return new Breach(
+        return new Violation(
                 LEFT,
                 "is " + TargetNames.shown(condition.left()) + ", a text that is the same everywhere; write "
                         + (meant.isEmpty()

@@ -215,7 +215,7 @@ public final class SubmissionRules {
         }
 
         @Override
-        public @Nullable Breach ofCondition(Constraint condition, Subject subject) {
+        public @Nullable Violation ofCondition(Constraint condition, Subject subject) {
             return conditions.contains(condition) ? null : SATISFIABILITY.ofCondition(condition, subject);
         }
 

@@ -41,9 +41,9 @@ import dev.steppe.move.StoredMove;
 import dev.steppe.move.WatchedSuccessor;
 import dev.steppe.pipeline.BatchRun;
 import dev.steppe.pipeline.DependencyRows;
+import dev.steppe.pipeline.DependentRelease;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.OpenResumption;
-import dev.steppe.pipeline.Release;
 import dev.steppe.pipeline.ResumptionPart;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateReads;
@@ -79,7 +79,7 @@ import java.util.TreeMap;
  *   <li>{@code job-gate/NAMESPACE/JOB/}: {@code JobGate}: its hold, and how many jobs it awaits. Owned by the job.
  *   <li>{@code job-outcome/NAMESPACE/JOB/}: see {@code RunOutcomes}. Outlives the job for its own retention.
  *   <li>{@code dependency/NAMESPACE/JOB/ROLE/OTHER}: see {@code DependencyRows}. Deleted by apply.
- *   <li>{@code releasing/ORIGIN/ENTRY/STEP/}: {@code Release}. Deleted by apply.
+ *   <li>{@code releasing/ORIGIN/ENTRY/STEP/}: {@code DependentRelease}. Deleted by apply.
  *   <li>{@code resuming}: {@code OpenResumption}. Deleted by apply.
  *   <li>{@code resumption/SEEN/PART/}: {@code ResumptionPart}. Deleted ten minutes after its use.
  *   <li>{@code skipped-launch/NAMESPACE/JOB/}: {@code SkippedLaunch}. Owned by the job.
@@ -141,7 +141,7 @@ public final class AllTables {
             JobGate.TABLE,
             RunOutcomes.TABLE,
             DependencyRows.TABLE,
-            Release.TABLE,
+            DependentRelease.TABLE,
             OpenResumption.TABLE,
             ResumptionPart.TABLE,
             SkippedLaunch.TABLE,

@@ -130,7 +130,8 @@ public final class CommandTable {
                     .appliedBy(ReportCommands::mark),
             row(CommandFormats.OPEN_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
-                    .appliedBy((entry, command) -> SessionCommands.open(entry, command, new SessionSteps(entry))),
+                    .appliedBy(
+                            (entry, command) -> SessionCommands.open(entry, command, new NestedSessionCommands(entry))),
             row(CommandFormats.SYNC_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
                     .validatedBy(ReportRules::sync)

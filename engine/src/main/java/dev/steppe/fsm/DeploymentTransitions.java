@@ -19,8 +19,8 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
-import dev.steppe.pipeline.Binding;
-import dev.steppe.pipeline.Release;
+import dev.steppe.pipeline.DependencyBinding;
+import dev.steppe.pipeline.DependentRelease;
 import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.ScaledCounts;
 import java.util.ArrayList;
@@ -242,9 +242,10 @@ final class DeploymentTransitions {
     static void dropStaged(EntryTx entry, JobKey key, StatusReason reason) {
         StagedSpec staged = entry.state().staged(key);
         if (staged != null) {
-            long runIndex = reason == StatusReason.SUPERSEDED ? 0 : Binding.stagedRunIndex(entry.state(), key);
+            long runIndex =
+                    reason == StatusReason.SUPERSEDED ? 0 : DependencyBinding.stagedRunIndex(entry.state(), key);
             entry.state().dropStaged(key);
-            Release.afterWithdrawal(entry, key, runIndex);
+            DependentRelease.afterWithdrawal(entry, key, runIndex);
             cancelPending(entry, staged, reason);
         }
     }
@@ -263,9 +264,9 @@ final class DeploymentTransitions {
     static void unstage(EntryTx entry, Deployment pending) {
         StagedSpec staged = entry.state().staged(pending.job());
         if (staged != null && staged.of(pending.id()) != null) {
-            long runIndex = Binding.stagedRunIndex(entry.state(), pending.job());
+            long runIndex = DependencyBinding.stagedRunIndex(entry.state(), pending.job());
             setStaged(entry, pending.job(), staged.without(pending.id()));
-            Release.afterWithdrawal(entry, pending.job(), runIndex);
+            DependentRelease.afterWithdrawal(entry, pending.job(), runIndex);
             if (entry.state().staged(pending.job()) == null) {
                 revertAtLast(entry, pending.job());
             }

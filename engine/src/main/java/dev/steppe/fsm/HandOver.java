@@ -63,7 +63,7 @@ final class HandOver {
     }
 
     static CommandOutcome sync(CommandHandlers handlers, EntryTx entry, Command.SyncSession command) {
-        Supplier<CommandOutcome> ends = () -> SessionCommands.sync(entry, command, new SessionSteps(entry));
+        Supplier<CommandOutcome> ends = () -> SessionCommands.sync(entry, command, new NestedSessionCommands(entry));
         if (!command.fields().has(DecisionFields.HEIRS)) {
             return ends.get();
         }

@@ -24,10 +24,10 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.pipeline.Backlogs;
 import dev.steppe.pipeline.BatchRun;
-import dev.steppe.pipeline.Release;
+import dev.steppe.pipeline.DependentRelease;
+import dev.steppe.pipeline.JointSubmissionRules;
 import dev.steppe.pipeline.RunEnds;
 import dev.steppe.pipeline.RunOutcomes;
-import dev.steppe.pipeline.Steps;
 import dev.steppe.state.NewJobs;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
@@ -119,11 +119,11 @@ final class JobCommands {
             return waiting;
         }
         JobVersion current = togetherIds.isEmpty() ? null : entry.state().job(job.key());
-        if (current != null && Steps.hasOutdatedInput(entry.state(), current, togetherIds)) {
+        if (current != null && JointSubmissionRules.hasOutdatedInput(entry.state(), current, togetherIds)) {
             return repeat(entry, job, command.submitTimeMs());
         } else if (current != null
                 && current.specHash() == specHash.applyAsLong(job)
-                && Steps.staysCanceled(entry.state(), current)) {
+                && JointSubmissionRules.staysCanceled(entry.state(), current)) {
             return registered(entry, current, entry.createEvaluation(current, Trigger.JOB_REGISTER, 0, 0));
         }
         return register(entry, job, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
@@ -309,7 +309,7 @@ final class JobCommands {
         entry.state().purgeJob(key);
         JobRecords.dropOrphans(entry, key);
         long evalId = evaluate(entry, current, Trigger.JOB_DEREGISTER, command.priority());
-        Release.begin(entry, key);
+        DependentRelease.begin(entry, key);
         return registered(entry, current, evalId);
     }
 

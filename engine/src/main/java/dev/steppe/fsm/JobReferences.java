@@ -11,8 +11,8 @@ import dev.steppe.model.job.SettingRules;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
-import dev.steppe.pipeline.Binding;
 import dev.steppe.pipeline.CycleSearch;
+import dev.steppe.pipeline.DependencyBinding;
 import dev.steppe.pipeline.DependencyRows;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.RunOutcomes;
@@ -81,14 +81,14 @@ public final class JobReferences {
 
     private static @Nullable Refusal checkDependencies(StateReads state, Job job, Set<JobKey> earlier) {
         boolean hasOutcomes = state.follows(ApplyRule.RUNS_HAVE_OUTCOMES);
-        Map<JobKey, Dependency> met = hasOutcomes ? Binding.metBy(state, job.key()) : Map.of();
+        Map<JobKey, Dependency> met = hasOutcomes ? DependencyBinding.metBy(state, job.key()) : Map.of();
         for (String id : Dependency.allOf(job)) {
             JobKey key = new JobKey(job.key().namespace(), id);
             if (earlier.contains(key)) {
                 continue;
             }
             JobVersion other = state.job(key);
-            if (other == null && !met.containsKey(key) && Binding.isUnknown(state, key)) {
+            if (other == null && !met.containsKey(key) && DependencyBinding.isUnknown(state, key)) {
                 return Refusal.of(RefusalCode.DEPENDENCY_UNKNOWN, job.key(), key);
             } else if (other != null && !RunOutcomes.isFor(other)) {
                 return Refusal.of(RefusalCode.DEPENDENCY_NEVER_ENDS, job.key(), key);

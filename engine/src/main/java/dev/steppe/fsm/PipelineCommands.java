@@ -12,12 +12,12 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.BatchRun;
-import dev.steppe.pipeline.Binding;
+import dev.steppe.pipeline.DependencyBinding;
+import dev.steppe.pipeline.DependentRelease;
 import dev.steppe.pipeline.GateCommands;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.OpenResumption;
 import dev.steppe.pipeline.Pipeline;
-import dev.steppe.pipeline.Release;
 import dev.steppe.pipeline.ResumptionPart;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateReads;
@@ -60,7 +60,7 @@ public final class PipelineCommands {
                 ? new Pipeline(state, command.job(), spec -> admission(state, spec))
                 : pipelineOf(state, command.job());
         boolean isSettled = !state.follows(ApplyRule.ENTRIES_ARE_BOUNDED)
-                || (Release.first(state) == null && OpenResumption.of(state) == null);
+                || (DependentRelease.first(state) == null && OpenResumption.of(state) == null);
         if (!isSettled || !pipeline.read(entry.stepsLeft())) {
             entry.spend(isSettled ? ApplyTx.STEPS_MAX : 0);
             return entry.refused(inParts());
@@ -92,7 +92,7 @@ public final class PipelineCommands {
             TaskCommands.admitDue(entry, command);
             return GateCommands.settle(entry, command, key -> JobCommands.stop(entry, key));
         }
-        Release.advanceAll(entry);
+        DependentRelease.advanceAll(entry);
         OpenResumption open = OpenResumption.of(entry.state());
         OpenResumption rest = open == null ? null : advance(entry, open);
         String key = OpenResumption.TABLE.storedKey("");
@@ -155,11 +155,11 @@ public final class PipelineCommands {
     /** The jobs that {@code job} awaits, and that got a version during the resumption and have not ended since. */
     private static Set<JobKey> awaitedAgain(StateReads state, JobVersion job, long seenIndex) {
         Set<JobKey> again = new HashSet<>(); // look-up only
-        Binding.kindsOf(job.spec()).forEach((key, kind) -> {
+        DependencyBinding.kindsOf(job.spec()).forEach((key, kind) -> {
             JobVersion awaited = state.job(key);
             if (awaited != null
                     && awaited.indexes().jobModifyIndex() > seenIndex
-                    && Binding.verdictOf(state, key, kind) == Binding.Verdict.OPEN) {
+                    && DependencyBinding.verdictOf(state, key, kind) == DependencyBinding.Verdict.OPEN) {
                 again.add(key);
             }
         });

@@ -19,7 +19,7 @@ import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.pipeline.Backlogs;
-import dev.steppe.pipeline.Binding;
+import dev.steppe.pipeline.DependencyBinding;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ final class TaskCommands {
         Set<String> names = new HashSet<>(); // look-up only
         List<TaskChunk.Row> unknown = new ArrayList<>(item.tasks().size());
         for (WaitingTask task : item.tasks()) {
-            if (names.add(task.name()) && Binding.isUnknown(entry.state(), task.keyIn(namespace))) {
+            if (names.add(task.name()) && DependencyBinding.isUnknown(entry.state(), task.keyIn(namespace))) {
                 unknown.add(new TaskChunk.Row(task, item.submitTimeMs()));
             }
         }

@@ -33,7 +33,7 @@ public final class LeaderRequests {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Route route;
-    private final Patience timeouts;
+    private final Timeouts timeouts;
     private final LongSupplier clockMs;
     /**
      * The links by server, the newest last. For a moment a server may have two links, either of which can end first.
@@ -96,7 +96,7 @@ public final class LeaderRequests {
      *     unknown
      * @param isBusyRetried whether a request is sent again if the leader is busy
      */
-    public record Patience(long leaderMs, long answerMs, boolean isBusyRetried) {
+    public record Timeouts(long leaderMs, long answerMs, boolean isBusyRetried) {
         /** No limit. */
         public static final long WITHOUT_LIMIT = Long.MAX_VALUE / 2;
     }
@@ -121,7 +121,7 @@ public final class LeaderRequests {
     }
 
     /** Begins without requests; {@code clockMs} must be monotonic. */
-    public LeaderRequests(Route route, Patience timeouts, LongSupplier clockMs) {
+    public LeaderRequests(Route route, Timeouts timeouts, LongSupplier clockMs) {
         this.route = route;
         this.timeouts = timeouts;
         this.clockMs = clockMs;

@@ -3,8 +3,8 @@ package dev.steppe.leader;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
-import dev.steppe.leader.retention.ComingRoom;
 import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.ReclaimableSpace;
 import dev.steppe.leader.retention.ReportTrimmer;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.metrics.StateUsage;
@@ -35,7 +35,7 @@ final class BudgetAdmission {
     private static final int MARGIN_SHARE = 16;
 
     private final StateBudget budget;
-    private final ComingRoom coming;
+    private final ReclaimableSpace reclaimable;
     private final IntSupplier unplannedCount;
     private final ReportTrimmer trimmer = new ReportTrimmer();
     private long inFlightBytes;
@@ -44,8 +44,8 @@ final class BudgetAdmission {
 
     private volatile long refusedCount;
 
-    BudgetAdmission(StateBudget budget, IntSupplier unplannedCount, ComingRoom coming) {
-        this.coming = coming;
+    BudgetAdmission(StateBudget budget, IntSupplier unplannedCount, ReclaimableSpace reclaimable) {
+        this.reclaimable = reclaimable;
         this.budget = budget;
         this.unplannedCount = unplannedCount;
     }
@@ -87,14 +87,14 @@ final class BudgetAdmission {
         boolean isNewWork = growth.limit() == Growth.Limit.NEW_WORK;
         long lackingBytes = inFlightBytes + (isNewWork ? unplannedBytes : 0) - roomBytes;
         long marginBytes = budget.bytes() / MARGIN_SHARE;
-        if (lackingBytes + (isNewWork && coming.endedBytes() > marginBytes ? marginBytes : 0) <= 0) {
+        if (lackingBytes + (isNewWork && reclaimable.endedBytes() > marginBytes ? marginBytes : 0) <= 0) {
             return Responses.after(reserve(growth), onResponse);
         }
-        long historyBytes = Math.min(coming.possibleBytes(), view.sizeBytes());
+        long historyBytes = Math.min(reclaimable.possibleBytes(), view.sizeBytes());
         boolean isOfBacklog = isOnlyBacklogInTheWay(roomBytes, view);
         boolean isOfHistory = lackingBytes <= historyBytes || isOnlyBacklogInTheWay(roomBytes + historyBytes, view);
         if (isOfHistory && !isOfBacklog) {
-            coming.demand();
+            reclaimable.demand();
         }
         onResponse.accept(
                 isOfBacklog || isOfHistory
@@ -113,7 +113,7 @@ final class BudgetAdmission {
      */
     @Nullable
     Refusal refusal(Growth growth, StateView view) {
-        long borrowedBytes = Math.min(coming.endedBytes(), budget.bytes() / 8);
+        long borrowedBytes = Math.min(reclaimable.endedBytes(), budget.bytes() / 8);
         return growth.bytes() > 0 && inFlightBytes - borrowedBytes > roomBytes(growth, view) ? refuse(view) : null;
     }
 

@@ -47,7 +47,7 @@ final class ClientRelay {
         this.members = members;
         requests = new LeaderRequests(
                 new JoiningRoute(ofMember),
-                new LeaderRequests.Patience(0, 2 * NodeWatches.WAIT_MAX_MS, false),
+                new LeaderRequests.Timeouts(0, 2 * NodeWatches.WAIT_MAX_MS, false),
                 members::clockMs);
     }
 

@@ -9,9 +9,9 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.pipeline.DependentRelease;
 import dev.steppe.pipeline.OpenResumption;
 import dev.steppe.pipeline.Pipeline;
-import dev.steppe.pipeline.Release;
 import dev.steppe.pipeline.ResumptionOrder;
 import dev.steppe.pipeline.ResumptionPart;
 import dev.steppe.state.StateView;
@@ -95,7 +95,7 @@ final class LargeResumption implements Proposals.OutcomeHandler {
 
     private boolean isSettled(StateView view) {
         return view.index() >= request.refusedIndex
-                && !Release.isAnyOpenUpTo(view, request.refusedIndex)
+                && !DependentRelease.isAnyOpenUpTo(view, request.refusedIndex)
                 && OpenResumption.TABLE.stored(view, "") == null;
     }
 

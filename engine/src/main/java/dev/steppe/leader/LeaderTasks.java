@@ -76,7 +76,7 @@ final class LeaderTasks {
         periodic = new PeriodicJobs(wallClock);
         startTimes = new StartTimeWatcher(wallClock);
         garbageCollector = new GarbageCollector(retention, budget::bytes);
-        admission = new BudgetAdmission(budget, dispatcher::unplannedCount, garbageCollector.comingRoom());
+        admission = new BudgetAdmission(budget, dispatcher::unplannedCount, garbageCollector.reclaimableSpace());
         this.dispatcher = dispatcher;
         dispatcher.limitBy(budget);
         moves = new MoveRunner(dispatcher.checks(), dispatcher.scorers(), dispatcher::reservationsOn, searches);

@@ -10,9 +10,9 @@ public interface MemberLinks {
     /** No links, and a clock that stands still: before {@link LeaderAgent#connect}. */
     MemberLinks NONE = new MemberLinks() {
         @Override
-        public LeaderRequests.Patience timeout() {
-            return new LeaderRequests.Patience(
-                    LeaderRequests.Patience.WITHOUT_LIMIT, LeaderRequests.Patience.WITHOUT_LIMIT, false);
+        public LeaderRequests.Timeouts timeout() {
+            return new LeaderRequests.Timeouts(
+                    LeaderRequests.Timeouts.WITHOUT_LIMIT, LeaderRequests.Timeouts.WITHOUT_LIMIT, false);
         }
 
         @Override
@@ -22,7 +22,7 @@ public interface MemberLinks {
     };
 
     /** How long requests may take. */
-    LeaderRequests.Patience timeout();
+    LeaderRequests.Timeouts timeout();
 
     /** A monotonic clock in milliseconds. */
     long clockMs();

@@ -6,7 +6,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.model.refusal.RefusalCode;
-import dev.steppe.pipeline.Release;
+import dev.steppe.pipeline.DependentRelease;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -115,9 +115,9 @@ final class PipelineRequests {
 
     private int respondToStops(StateView view) {
         List<Stop> due = new ArrayList<>();
-        stops.removeIf(stop ->
-                (nowMs >= stop.deadlineMs || (view.index() >= stop.index && !Release.isAnyOpenOf(view, stop.index)))
-                        && due.add(stop));
+        stops.removeIf(stop -> (nowMs >= stop.deadlineMs
+                        || (view.index() >= stop.index && !DependentRelease.isAnyOpenOf(view, stop.index)))
+                && due.add(stop));
         due.forEach(stop -> stop.respond.run());
         return due.size();
     }

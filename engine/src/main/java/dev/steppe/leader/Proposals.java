@@ -137,12 +137,12 @@ final class Proposals {
      * the leadership ends first.
      */
     void proposeOnce(Command command, Consumer<@Nullable CommandOutcome> onEnd) {
-        propose(command, new Followed(onEnd));
+        propose(command, new OneShotHandler(onEnd));
     }
 
     /** Whether the command comes from the owner's tasks, so that no request waits for its outcome. */
     private static boolean isOwn(OutcomeHandler handler) {
-        return handler == UNANSWERED || handler instanceof Repetition || handler instanceof Followed;
+        return handler == UNANSWERED || handler instanceof Repetition || handler instanceof OneShotHandler;
     }
 
     /**
@@ -371,11 +371,11 @@ final class Proposals {
     }
 
     /** See {@link #proposeOnce}. */
-    private final class Followed implements OutcomeHandler {
+    private final class OneShotHandler implements OutcomeHandler {
         private final Consumer<@Nullable CommandOutcome> onEnd;
         private final int leadership = endedLeadershipCount;
 
-        private Followed(Consumer<@Nullable CommandOutcome> onEnd) {
+        private OneShotHandler(Consumer<@Nullable CommandOutcome> onEnd) {
             this.onEnd = onEnd;
         }
 

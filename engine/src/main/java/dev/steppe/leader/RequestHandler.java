@@ -8,7 +8,7 @@ import dev.steppe.command.DecisionFields;
 import dev.steppe.command.Heir;
 import dev.steppe.command.Submission;
 import dev.steppe.fsm.CommandRules;
-import dev.steppe.fsm.SparingRegistration;
+import dev.steppe.fsm.Level3EvictionGuard;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
@@ -344,7 +344,7 @@ final class RequestHandler {
         Command command = propose.command() instanceof Command.RegisterNodes register
                 ? new Command.RegisterNodes(
                         register.nodes().stream()
-                                .map(node -> SparingRegistration.of(sender.claim(node), view, level))
+                                .map(node -> Level3EvictionGuard.of(sender.claim(node), view, level))
                                 .toList(),
                         register.options())
                 : propose.command() instanceof Command.Report report ? report.readableAt(level) : propose.command();
@@ -381,9 +381,9 @@ final class RequestHandler {
             tasks.pipelines().resume(propose.requestId(), resume, validator.maxEntryBytes(), admitted);
         } else if (command instanceof Command.StopJob stop && mayShareEntry(stop, view, level)) {
             submissions.stop(propose.requestId(), stop, validator.checkedBytes(), admitted);
-        } else if (hasParts && NodeParts.isForNodes(command)) {
-            List<Command> parts = NodeParts.of(command, view);
-            Consumer<Answer> joined = NodeParts.joining(parts.size(), admitted);
+        } else if (hasParts && NodeCommandSplitter.isForNodes(command)) {
+            List<Command> parts = NodeCommandSplitter.of(command, view);
+            Consumer<Answer> joined = NodeCommandSplitter.joining(parts.size(), admitted);
             parts.forEach(part -> enqueue(propose.requestId(), part, view, level, joined));
         } else {
             enqueue(propose.requestId(), fitted, view, level, admitted);

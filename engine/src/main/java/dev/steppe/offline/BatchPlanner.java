@@ -17,9 +17,9 @@ import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Shard;
+import dev.steppe.search.fleet.EmbedderTerms;
 import dev.steppe.search.fleet.FleetSearch;
 import dev.steppe.search.fleet.FleetSearch.Mode;
-import dev.steppe.search.fleet.OwnTerms;
 import dev.steppe.search.fleet.Wanted;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -43,7 +43,11 @@ import org.jspecify.annotations.Nullable;
  * @param heap gets the least number of bytes that the next stage needs, and throws if they cannot fit
  */
 public record BatchPlanner(
-        List<Scorer> scorers, PluginChecks checks, OwnTerms own, FleetSearch.Defaults defaults, LongConsumer heap) {
+        List<Scorer> scorers,
+        PluginChecks checks,
+        EmbedderTerms own,
+        FleetSearch.Defaults defaults,
+        LongConsumer heap) {
     private static final PlannerConfig WHOLE =
             new PlannerConfig(Shard.WHOLE, Integer.MAX_VALUE, PlannerConfig.DEFAULT.conditionSetsMax());
 
@@ -106,7 +110,8 @@ public record BatchPlanner(
     /** The planner does not know the embedder's rules, so it places nothing more, and only explains what is left. */
     private SortedMap<JobKey, List<GroupFailure>> failuresUnderRules(OfflineRegion region, List<Job> jobs) {
         Planner planner = new Planner(WHOLE, scorers, checks);
-        String reason = own.rules().stream().map(OwnTerms.Term::name).collect(Collectors.joining(" or ", "rule ", ""));
+        String reason =
+                own.rules().stream().map(EmbedderTerms.Term::name).collect(Collectors.joining(" or ", "rule ", ""));
         int nodeCount = region.view().nodeCount();
         SortedMap<JobKey, List<GroupFailure>> failures = new TreeMap<>();
         for (Job job : jobs) {

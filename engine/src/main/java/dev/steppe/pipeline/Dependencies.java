@@ -7,7 +7,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Progress.Outcome;
-import dev.steppe.pipeline.Binding.Verdict;
+import dev.steppe.pipeline.DependencyBinding.Verdict;
 import dev.steppe.pipeline.DependencyRows.Link;
 import dev.steppe.pipeline.DependencyRows.Role;
 import dev.steppe.state.StateTx;
@@ -29,7 +29,7 @@ public final class Dependencies {
     /**
      * Binds the dependencies of {@code next}, before it is stored. If one has failed, {@link RunEnds} cancels the job.
      *
-     * @param resumed see {@link Binding#allOf}
+     * @param resumed see {@link DependencyBinding#allOf}
      */
     public static void bind(ApplyTx entry, JobVersion next, boolean isNewRun, Set<JobKey> resumed) {
         StateTx state = entry.state();
@@ -38,7 +38,7 @@ public final class Dependencies {
             return;
         }
         CycleSearch.of(state).onVersion(next.spec());
-        List<Binding> bindings = Binding.allOf(state, next.spec(), isNewRun, resumed);
+        List<DependencyBinding> bindings = DependencyBinding.allOf(state, next.spec(), isNewRun, resumed);
         int openCount = store(state, next.key(), bindings, isNewRun, entry.index());
         entry.spend(Math.max(
                 bindings.size(),
@@ -51,7 +51,7 @@ public final class Dependencies {
         return !Dependency.allOf(job.spec()).isEmpty();
     }
 
-    private static String firstFailed(List<Binding> bindings) {
+    private static String firstFailed(List<DependencyBinding> bindings) {
         return bindings.stream()
                 .filter(binding -> binding.verdict() == Verdict.FAILED)
                 .map(binding -> binding.awaited().id())
@@ -63,8 +63,9 @@ public final class Dependencies {
      * Stores the dependencies, and returns how many are not met. Within a run, a met dependency keeps the index of its
      * row.
      */
-    private static int store(StateTx state, JobKey job, List<Binding> bindings, boolean isNewRun, long index) {
-        Map<JobKey, Binding> unwritten = new LinkedHashMap<>();
+    private static int store(
+            StateTx state, JobKey job, List<DependencyBinding> bindings, boolean isNewRun, long index) {
+        Map<JobKey, DependencyBinding> unwritten = new LinkedHashMap<>();
         bindings.forEach(binding -> unwritten.put(binding.awaited(), binding));
         int openCount = 0;
         for (Link link : DependencyRows.of(state, job, Role.AWAITS)) {
@@ -76,14 +77,14 @@ public final class Dependencies {
             }
         }
         for (Link link : DependencyRows.of(state, job, Role.FOLLOWS)) {
-            Binding binding = unwritten.get(link.other());
+            DependencyBinding binding = unwritten.get(link.other());
             if (!isNewRun && binding != null && binding.wasMet()) {
                 unwritten.remove(link.other());
             } else {
                 drop(state, job, Role.FOLLOWS, link.other(), index);
             }
         }
-        for (Binding binding : unwritten.values()) {
+        for (DependencyBinding binding : unwritten.values()) {
             boolean isMet = binding.verdict() == Verdict.MET;
             put(state, job, isMet ? Role.FOLLOWS : Role.AWAITS, new Link(binding.awaited(), binding.kind(), index));
             openCount += isMet ? 0 : 1;
@@ -92,7 +93,7 @@ public final class Dependencies {
     }
 
     /** Whether the rows can stay as they are. Their index matters only while the awaited job has a staged run. */
-    private static boolean staysOpen(StateTx state, Link link, @Nullable Binding binding) {
+    private static boolean staysOpen(StateTx state, Link link, @Nullable DependencyBinding binding) {
         return state.follows(ApplyRule.ENTRIES_ARE_BOUNDED)
                 && binding != null
                 && binding.verdict() != Verdict.MET
@@ -104,9 +105,9 @@ public final class Dependencies {
     public static void adopt(ApplyTx entry, JobVersion job) {
         if (hasAny(job) && entry.state().follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
             CycleSearch.of(entry.state()).onVersion(job.spec());
-            List<Binding> bindings = new ArrayList<>();
-            Binding.kindsOf(job.spec())
-                    .forEach((awaited, kind) -> bindings.add(new Binding(awaited, kind, Verdict.MET, false)));
+            List<DependencyBinding> bindings = new ArrayList<>();
+            DependencyBinding.kindsOf(job.spec())
+                    .forEach((awaited, kind) -> bindings.add(new DependencyBinding(awaited, kind, Verdict.MET, false)));
             store(entry.state(), job.key(), bindings, true, entry.index());
             entry.spend(bindings.size());
         }
@@ -141,9 +142,9 @@ public final class Dependencies {
      * leader.
      */
     public static void migrate(StateTx state, long index) {
-        state.forEachJob(spec -> !Binding.kindsOf(spec).isEmpty(), job -> {
+        state.forEachJob(spec -> !DependencyBinding.kindsOf(spec).isEmpty(), job -> {
             JobGate before = JobGate.of(state, job.key());
-            List<Binding> bindings = bindingsOf(state, job, before);
+            List<DependencyBinding> bindings = bindingsOf(state, job, before);
             int openCount = store(state, job.key(), bindings, true, index);
             boolean waits = before.awaitsJobs() && !job.stopped();
             String failed = waits ? firstFailed(bindings) : before.failed();
@@ -156,18 +157,18 @@ public final class Dependencies {
      * The dependencies that a gate of level 3 implies. The gate of a canceled job no longer records which of them were
      * met.
      */
-    private static List<Binding> bindingsOf(StateTx state, JobVersion job, JobGate gate) {
+    private static List<DependencyBinding> bindingsOf(StateTx state, JobVersion job, JobGate gate) {
         Set<JobKey> listed = new HashSet<>(gate.awaited(job.key().namespace())); // look-up only
-        List<Binding> bindings = new ArrayList<>();
-        Binding.kindsOf(job.spec()).forEach((awaited, kind) -> {
+        List<DependencyBinding> bindings = new ArrayList<>();
+        DependencyBinding.kindsOf(job.spec()).forEach((awaited, kind) -> {
             JobVersion other = state.job(awaited);
             Verdict verdict = Verdict.MET;
             if (listed.contains(awaited) && other != null && other.indexes().createIndex() > gate.sinceIndex()) {
-                verdict = Binding.verdictOf(Outcome.STOPPED, kind);
+                verdict = DependencyBinding.verdictOf(Outcome.STOPPED, kind);
             } else if (listed.contains(awaited) || !gate.failed().isEmpty()) {
-                verdict = Binding.verdictOf(state, awaited, kind);
+                verdict = DependencyBinding.verdictOf(state, awaited, kind);
             }
-            bindings.add(new Binding(awaited, kind, verdict, false));
+            bindings.add(new DependencyBinding(awaited, kind, verdict, false));
         });
         return bindings;
     }

@@ -150,8 +150,8 @@ public record JobGate(
     private JobGate listingAllOf(StateReads state, Job next) {
         JobVersion current = state.job(next.key());
         boolean isNewRun = current == null || !BatchRun.continues(state, current, next);
-        List<Link> open = Binding.allOf(state, next, isNewRun, Set.of()).stream()
-                .filter(binding -> binding.verdict() != Binding.Verdict.MET)
+        List<Link> open = DependencyBinding.allOf(state, next, isNewRun, Set.of()).stream()
+                .filter(binding -> binding.verdict() != DependencyBinding.Verdict.MET)
                 .map(binding -> new Link(binding.awaited(), binding.kind(), 0))
                 .toList();
         return new JobGate(isHeld, idsOf(open, Dependency.SUCCESS), idsOf(open, Dependency.END), 0, "");

@@ -63,7 +63,7 @@ public record ResumptionPart(String namespace, List<String> jobIds) {
 
     /** The key of a part of the resumption that was planned on the view at {@code seenIndex}. */
     public static String keyOf(long seenIndex, int number) {
-        return Release.sortable(seenIndex) + Release.sortable(number);
+        return DependentRelease.sortable(seenIndex) + DependentRelease.sortable(number);
     }
 
     /** The value of a row; a part without jobs if there is no row, or it cannot be read. */
@@ -99,7 +99,7 @@ public record ResumptionPart(String namespace, List<String> jobIds) {
     private static boolean isOrphan(StateReads state, String key, KeyValue row) {
         OpenResumption open = OpenResumption.of(state);
         List<Past.Mark> marks = state.past().marks();
-        if (marks.isEmpty() || (open != null && key.startsWith(Release.sortable(open.seenIndex())))) {
+        if (marks.isEmpty() || (open != null && key.startsWith(DependentRelease.sortable(open.seenIndex())))) {
             return false;
         }
         Past.Mark last = marks.get(marks.size() - 1);

@@ -33,12 +33,12 @@ public final class RunEnds {
     /** Called after the command of each entry. */
     public static void settle(ApplyTx entry) {
         for (int i = 0; i < entry.withdrawn().size(); i++) {
-            Release.begin(entry, entry.withdrawn().get(i));
+            DependentRelease.begin(entry, entry.withdrawn().get(i));
         }
         settleNoted(entry, entry.index());
     }
 
-    /** Settles the jobs that were noted so far; for {@code originIndex} see {@link Release}. */
+    /** Settles the jobs that were noted so far; for {@code originIndex} see {@link DependentRelease}. */
     static void settleNoted(ApplyTx entry, long originIndex) {
         StateTx state = entry.state();
         for (List<JobKey> noted = state.takeNotedRuns(); !noted.isEmpty(); noted = state.takeNotedRuns()) {
@@ -55,7 +55,7 @@ public final class RunEnds {
         if (!job.stopped() && !JobGate.of(entry.state(), job.key()).failed().isEmpty()) {
             GateCommands.evaluate(entry, entry.putStopped(job), Trigger.JOB_DEREGISTER);
         } else if (store(entry, job) || (job.stopped() && job.indexes().modifyIndex() == entry.index())) {
-            Release.begin(entry, job.key(), originIndex);
+            DependentRelease.begin(entry, job.key(), originIndex);
         }
     }
 

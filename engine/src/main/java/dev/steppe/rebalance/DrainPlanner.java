@@ -20,7 +20,7 @@ import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.planner.PlacementTrial.Work;
 import dev.steppe.rank.Scorer;
-import dev.steppe.rebalance.OpenMoves.Item;
+import dev.steppe.rebalance.OpenMoves.TrackedMove;
 import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -146,17 +146,17 @@ final class DrainPlanner {
             this.view = view;
             this.nowMs = nowMs;
             nextMs = nowMs + POLL_MS;
-            moves.open.stream().filter(this::isComing).forEach(item -> promisedNodeIds.add(item.target.id));
+            moves.open.stream().filter(this::isComing).forEach(tracked -> promisedNodeIds.add(tracked.target.id));
         }
 
         /** Whether the move is still to get its successor, and counts on the room for it. */
-        private boolean isComing(Item item) {
-            Allocation row = view.allocation(item.id);
-            return item.isToArrive()
-                    && (item.move().holdsRoom() || item.move().terms().isOfDrain())
+        private boolean isComing(TrackedMove tracked) {
+            Allocation row = view.allocation(tracked.id);
+            return tracked.isToArrive()
+                    && (tracked.move().holdsRoom() || tracked.move().terms().isOfDrain())
                     && row != null
-                    && view.node(item.target.id) != null
-                    && MoveRules.obstacleOfBegun(view, row, item.move()) == null;
+                    && view.node(tracked.target.id) != null
+                    && MoveRules.obstacleOfBegun(view, row, tracked.move()) == null;
         }
 
         /**
@@ -384,10 +384,10 @@ final class DrainPlanner {
             }
             PlacementTrial own = new PlacementTrial(view, scorers, checks);
             stopped.clear();
-            for (Item item : moves.open) {
-                if (isComing(item)) {
-                    Allocation row = Objects.requireNonNull(view.allocation(item.id));
-                    NodeRow target = Objects.requireNonNull(view.node(item.target.id));
+            for (TrackedMove tracked : moves.open) {
+                if (isComing(tracked)) {
+                    Allocation row = Objects.requireNonNull(view.allocation(tracked.id));
+                    NodeRow target = Objects.requireNonNull(view.node(tracked.target.id));
                     if (MoveRules.isDraining(view, row) && stopped.add(row.id())) {
                         own.stop(row);
                     }

@@ -10,8 +10,8 @@ import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.planner.PlacementTrial.Work;
 import dev.steppe.rank.Scorer;
+import dev.steppe.search.fleet.EmbedderTerms;
 import dev.steppe.search.fleet.FleetSearch;
-import dev.steppe.search.fleet.OwnTerms;
 import dev.steppe.search.fleet.Wanted;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
@@ -94,7 +94,7 @@ public final class DrainSearch {
                         .toList(),
                 checks,
                 scorers,
-                OwnTerms.NONE,
+                EmbedderTerms.NONE,
                 claimedNodes::get,
                 new FleetSearch.Execution(Rebalancer.refusalsIn(view, true), awaited));
         FleetSearch search = new FleetSearch(request, MOVES_MAX, EFFORT);

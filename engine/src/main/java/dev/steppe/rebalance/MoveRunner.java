@@ -24,8 +24,8 @@ import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.move.Successor;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.rank.Scorer;
-import dev.steppe.rebalance.OpenMoves.Item;
-import dev.steppe.rebalance.OpenMoves.Party;
+import dev.steppe.rebalance.OpenMoves.Participant;
+import dev.steppe.rebalance.OpenMoves.TrackedMove;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
@@ -85,22 +85,22 @@ public final class MoveRunner {
     private final int readsMax;
     private final OpenMoves moves = new OpenMoves();
     private final DrainPlanner drains;
-    private final NavigableSet<Item> due = OpenMoves.newSet();
+    private final NavigableSet<TrackedMove> due = OpenMoves.newSet();
     /**
      * The line of the moves that could start their successors first once other moves have released their part of an
      * account.
      */
-    private final NavigableSet<Item> forAccounts = OpenMoves.newSet();
+    private final NavigableSet<TrackedMove> forAccounts = OpenMoves.newSet();
 
     /**
      * The moves whose proposed begin no view shows yet, but may still be committed. They are decided again before other
      * moves can take their places.
      */
-    private final NavigableSet<Item> late = OpenMoves.newSet();
+    private final NavigableSet<TrackedMove> late = OpenMoves.newSet();
 
-    private final Set<Party> changed = new LinkedHashSet<>();
+    private final Set<Participant> changed = new LinkedHashSet<>();
     /** The time of each move's proposed change that no view shows yet, the earliest first. */
-    private final Map<Item, Long> proposedMs = new LinkedHashMap<>();
+    private final Map<TrackedMove, Long> proposedMs = new LinkedHashMap<>();
 
     private boolean isTracking;
     private boolean mayKeptRoomBeUsed;
@@ -142,7 +142,8 @@ public final class MoveRunner {
         }
         StoredMove.TABLE.keys(view).forEach(id -> read(id, view));
         // Such a move may wait for a reservation, which the queue has yet to plan again.
-        due.removeIf(item -> !item.move().holdsRoom() && !item.move().reason().isNone());
+        due.removeIf(tracked ->
+                !tracked.move().holdsRoom() && !tracked.move().reason().isNone());
     }
 
     /** Forgets everything. */
@@ -183,22 +184,22 @@ public final class MoveRunner {
     }
 
     private void read(AllocationId id, StateView view) {
-        Item known = moves.item(id);
+        TrackedMove known = moves.tracked(id);
         Phase before = known == null ? null : known.move().phase();
         if (known != null && isAhead(known, view)) {
             return;
         }
-        Item item = moves.read(id, view);
+        TrackedMove tracked = moves.read(id, view);
         if (known != null) {
             proposedMs.remove(known);
-            if (!known.equals(item)) {
+            if (!known.equals(tracked)) {
                 due.remove(known);
                 onProgress(known);
             }
         }
-        if (item != null && (!item.equals(known) || item.move().phase() != before)) {
-            due.add(item);
-            onProgress(item);
+        if (tracked != null && (!tracked.equals(known) || tracked.move().phase() != before)) {
+            due.add(tracked);
+            onProgress(tracked);
         }
     }
 
@@ -207,20 +208,20 @@ public final class MoveRunner {
      * begins or skips the move. Apply also begins a request that has replaced the move meanwhile, if it has the same
      * target.
      */
-    private boolean isAhead(Item item, StateView view) {
-        StoredMove stored = proposedMs.containsKey(item) ? StoredMove.of(view, item.id) : null;
-        if (stored == null || stored.phase() != Phase.WAITING || item.move().phase() == Phase.WAITING) {
+    private boolean isAhead(TrackedMove tracked, StateView view) {
+        StoredMove stored = proposedMs.containsKey(tracked) ? StoredMove.of(view, tracked.id) : null;
+        if (stored == null || stored.phase() != Phase.WAITING || tracked.move().phase() == Phase.WAITING) {
             return false;
         }
-        return stored.position() == item.position
-                || (item.move().phase().isPlacing()
-                        && stored.toNodeId().equals(item.move().toNodeId()));
+        return stored.position() == tracked.position
+                || (tracked.move().phase().isPlacing()
+                        && stored.toNodeId().equals(tracked.move().toNodeId()));
     }
 
-    private void onProgress(Item item) {
-        for (Party party : item.parties()) {
-            party.progressMs = -1;
-            changed.add(party);
+    private void onProgress(TrackedMove tracked) {
+        for (Participant participant : tracked.participants()) {
+            participant.progressMs = -1;
+            changed.add(participant);
         }
     }
 
@@ -228,9 +229,9 @@ public final class MoveRunner {
         Journal journal = view.journal();
         for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
             onNode(row.nodeId());
-            Item item = onJob(row.job()) && row.isTerminal() ? moves.item(row.id()) : null;
-            if (item != null) {
-                due.add(item);
+            TrackedMove tracked = onJob(row.job()) && row.isTerminal() ? moves.tracked(row.id()) : null;
+            if (tracked != null) {
+                due.add(tracked);
             }
         }
         journal.jobs().forEach(this::onJob);
@@ -247,7 +248,7 @@ public final class MoveRunner {
     private boolean onJob(JobKey key) {
         mayKeptRoomBeUsed |= !moves.keeping.isEmpty()
                 && key.equals(moves.keeping.last().move().terms().roomFor());
-        Party job = moves.job(key);
+        Participant job = moves.job(key);
         if (job != null) {
             changed.add(job);
         }
@@ -255,7 +256,7 @@ public final class MoveRunner {
     }
 
     private void onNode(String nodeId) {
-        Party node = moves.node(nodeId);
+        Participant node = moves.node(nodeId);
         if (node != null) {
             changed.add(node);
         }
@@ -319,17 +320,18 @@ public final class MoveRunner {
 
     private void repeat(StateView view, long nowMs) {
         while (!proposedMs.isEmpty()) {
-            Map.Entry<Item, Long> first = proposedMs.entrySet().iterator().next();
+            Map.Entry<TrackedMove, Long> first =
+                    proposedMs.entrySet().iterator().next();
             if (nowMs < first.getValue() + REPEAT_MS) {
                 return;
             }
-            Item lost = first.getKey();
+            TrackedMove lost = first.getKey();
             proposedMs.remove(lost);
             boolean wasUnderWay = lost.move().phase().isUnderWay();
-            Item item = moves.read(lost.id, view);
+            TrackedMove tracked = moves.read(lost.id, view);
             changed.addAll(List.of(lost.job, lost.target));
-            if (item != null) {
-                (wasUnderWay ? late : due).add(item);
+            if (tracked != null) {
+                (wasUnderWay ? late : due).add(tracked);
             }
         }
     }
@@ -350,11 +352,12 @@ public final class MoveRunner {
         SortedMap<Step, List<ChangeMoves.Change>> run(boolean isSweep) {
             late.forEach(this::examine);
             late.clear();
-            List<Party> parties = List.copyOf(changed);
+            List<Participant> participants = List.copyOf(changed);
             changed.clear();
-            parties.forEach(party -> party.progressMs = party.progressMs < 0 ? nowMs : party.progressMs);
-            parties.forEach(this::resume);
-            if (!parties.isEmpty()) {
+            participants.forEach(participant ->
+                    participant.progressMs = participant.progressMs < 0 ? nowMs : participant.progressMs);
+            participants.forEach(this::resume);
+            if (!participants.isEmpty()) {
                 resume(forAccounts, 1);
             }
             for (int count = 0; count < DUE_MAX && readCount < readsMax && !due.isEmpty(); count++) {
@@ -367,57 +370,57 @@ public final class MoveRunner {
             return changes;
         }
 
-        private void resume(Party party) {
-            if (party instanceof OpenMoves.OfJob job) {
+        private void resume(Participant participant) {
+            if (participant instanceof OpenMoves.OfJob job) {
                 List.copyOf(job.underWay).forEach(this::examine);
                 JobVersion version = job.forTurn.isEmpty() ? null : view.job(job.key);
                 // The first of the line may wait for the very allocation that a later move replaces.
                 for (AllocationId id : version == null
                         ? Set.<AllocationId>of()
                         : budgetOf(version).notServing()) {
-                    Item item = moves.item(id);
-                    if (item != null && item.move().phase() == Phase.WAITING && job.underWay.isEmpty()) {
-                        due.add(item);
+                    TrackedMove tracked = moves.tracked(id);
+                    if (tracked != null && tracked.move().phase() == Phase.WAITING && job.underWay.isEmpty()) {
+                        due.add(tracked);
                     }
                 }
             }
-            resume(party.forRoom, ROOM_TRIALS_MAX);
-            resume(party.forTurn, 1);
+            resume(participant.forRoom, ROOM_TRIALS_MAX);
+            resume(participant.forTurn, 1);
         }
 
         /** Examines the first moves of the line, until {@code stayingMax} of them have had to stay in it. */
-        private void resume(NavigableSet<Item> line, int stayingMax) {
-            Item item = line.isEmpty() ? null : line.first();
+        private void resume(NavigableSet<TrackedMove> line, int stayingMax) {
+            TrackedMove tracked = line.isEmpty() ? null : line.first();
             for (int count = 0, stayingCount = 0;
-                    item != null && count < RESUMED_MAX && stayingCount < stayingMax;
+                    tracked != null && count < RESUMED_MAX && stayingCount < stayingMax;
                     count++) {
-                examine(item);
-                stayingCount += line.contains(item) ? 1 : 0;
-                count -= item.move().phase().isOver() ? 1 : 0; // A move ends only once, so that is not counted.
-                item = line.higher(item);
+                examine(tracked);
+                stayingCount += line.contains(tracked) ? 1 : 0;
+                count -= tracked.move().phase().isOver() ? 1 : 0; // A move ends only once, so that is not counted.
+                tracked = line.higher(tracked);
             }
         }
 
-        private void examine(Item item) {
+        private void examine(TrackedMove tracked) {
             examinedCount++;
-            due.remove(item);
-            Phase phase = item.move().phase();
-            Allocation row = view.allocation(item.id);
-            if (phase.isOver() || (phase != Phase.WAITING && proposedMs.containsKey(item))) {
+            due.remove(tracked);
+            Phase phase = tracked.move().phase();
+            Allocation row = view.allocation(tracked.id);
+            if (phase.isOver() || (phase != Phase.WAITING && proposedMs.containsKey(tracked))) {
                 return;
-            } else if (row == null || (row.isTerminal() && item.isToArrive())) {
-                skip(item, ReasonCode.ALLOCATION_ENDED.reason());
+            } else if (row == null || (row.isTerminal() && tracked.isToArrive())) {
+                skip(tracked, ReasonCode.ALLOCATION_ENDED.reason());
             } else if (phase == Phase.WAITING) {
-                examineWaiting(item, row);
+                examineWaiting(tracked, row);
             } else if (phase.isPlacing()) {
-                examinePlacing(item, row);
+                examinePlacing(tracked, row);
             } else {
-                examineSuccessor(item, row);
+                examineSuccessor(tracked, row);
             }
         }
 
-        private void examineWaiting(Item item, Allocation row) {
-            JobVersion job = view.job(item.job.key);
+        private void examineWaiting(TrackedMove tracked, Allocation row) {
+            JobVersion job = view.job(tracked.job.key);
             CodedReason obstacle = MoveRules.obstacle(view, row, true);
             // An update may leave the allocation in place.
             boolean awaitsUpdate = job != null
@@ -425,59 +428,60 @@ public final class MoveRunner {
                     && !row.origin().isOf(job)
                     && (view.activeDeployment(job) != null || isBeingPlanned(job.key()));
             if (job == null || (obstacle != null && !awaitsUpdate)) {
-                skip(item, Objects.requireNonNull(obstacle));
+                skip(tracked, Objects.requireNonNull(obstacle));
                 return;
-            } else if (item.move().terms().isOfDrain() && !isNeededByDrain(item, row)) {
-                skip(item, ReasonCode.DRAIN_NEEDS_NO_MOVE.reason());
+            } else if (tracked.move().terms().isOfDrain() && !isNeededByDrain(tracked, row)) {
+                skip(tracked, ReasonCode.DRAIN_NEEDS_NO_MOVE.reason());
                 return;
-            } else if (!item.move().terms().isOfDrain() && item.target.failureCount() >= FAILURES_MAX) {
-                skip(item, ReasonCode.TARGET_HALTED.with(item.target.id, FAILURES_MAX));
+            } else if (!tracked.move().terms().isOfDrain() && tracked.target.failureCount() >= FAILURES_MAX) {
+                skip(tracked, ReasonCode.TARGET_HALTED.with(tracked.target.id, FAILURES_MAX));
                 return;
             }
-            CodedReason delayed = item.move().holdsRoom() ? null : targets.delayedJob(item, view);
+            CodedReason delayed = tracked.move().holdsRoom() ? null : targets.delayedJob(tracked, view);
             if (delayed != null) {
-                waitFor(item, delayed, false, List.of(item.target.forRoom));
-            } else if (item.job.underWay.stream().anyMatch(Item::isToArrive)
-                    || budgetOf(job).refusalOf(row, item.move()) != null) {
+                waitFor(tracked, delayed, false, List.of(tracked.target.forRoom));
+            } else if (tracked.job.underWay.stream().anyMatch(TrackedMove::isToArrive)
+                    || budgetOf(job).refusalOf(row, tracked.move()) != null) {
                 // The move holds no room while its job is blocked, since the job may need that very room.
-                waitFor(item, NO_REASON, view.blockedEvaluationOf(job.key()) == null, List.of(item.job.forTurn));
-            } else if (!item.move().terms().isOfDrain() && item.target.arrivingCount >= StoredMove.PER_TARGET_MAX) {
-                waitFor(item, NO_REASON, true, List.of(item.target.forTurn));
+                waitFor(tracked, NO_REASON, view.blockedEvaluationOf(job.key()) == null, List.of(tracked.job.forTurn));
+            } else if (!tracked.move().terms().isOfDrain()
+                    && tracked.target.arrivingCount >= StoredMove.PER_TARGET_MAX) {
+                waitFor(tracked, NO_REASON, true, List.of(tracked.target.forTurn));
             } else {
-                beginIfSafe(item, row, job);
+                beginIfSafe(tracked, row, job);
             }
         }
 
         /** Whether the allocation is to leave a draining node, or a node to which a move for a drain is still to go. */
-        private boolean isNeededByDrain(Item item, Allocation row) {
+        private boolean isNeededByDrain(TrackedMove tracked, Allocation row) {
             return MoveRules.isDraining(view, row)
-                    || item.source.open.stream()
+                    || tracked.source.open.stream()
                             .anyMatch(other -> other.move().terms().isOfDrain()
-                                    && other.target.equals(item.source)
+                                    && other.target.equals(tracked.source)
                                     && other.isToArrive());
         }
 
-        private void beginIfSafe(Item item, Allocation row, JobVersion job) {
+        private void beginIfSafe(TrackedMove tracked, Allocation row, JobVersion job) {
             boolean startsFirst = Disruption.startsFirst(view, row);
             boolean isOutage = !startsFirst
-                    && !MoveRules.allowsOutage(view, row, item.move())
+                    && !MoveRules.allowsOutage(view, row, tracked.move())
                     && !budgetOf(job).hasServingSibling(row);
             if (!startsFirst && Disruption.allowsTwoAtOnce(view, row) && mayAccountsGrow(row)) {
-                waitFor(item, ReasonCode.ACCOUNT_USED_BY_MOVES.reason(), true, List.of(forAccounts));
+                waitFor(tracked, ReasonCode.ACCOUNT_USED_BY_MOVES.reason(), true, List.of(forAccounts));
             } else if (isOutage && Disruption.isOutage(view, row)) {
-                skip(item, ReasonCode.OUTAGE_NOT_ALLOWED.reason());
+                skip(tracked, ReasonCode.OUTAGE_NOT_ALLOWED.reason());
             } else if (isOutage) {
-                waitFor(item, ReasonCode.NO_HEALTHY_SIBLING.reason(), true, List.of(item.job.forTurn));
+                waitFor(tracked, ReasonCode.NO_HEALTHY_SIBLING.reason(), true, List.of(tracked.job.forTurn));
             } else {
-                TargetCheck.Objection objection = targets.objection(item, row, view);
+                TargetCheck.Objection objection = targets.objection(tracked, row, view);
                 if (objection == null) {
                     Phase phase = startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD;
                     Step step = startsFirst || !decides() ? Step.BEGIN : Step.BEGIN_INSTEAD;
-                    propose(step, item, NO_REASON, item.move().in(phase).holdingRoom(true));
+                    propose(step, tracked, NO_REASON, tracked.move().in(phase).holdingRoom(true));
                 } else if (objection.isTransient()) {
-                    waitFor(item, objection.reason(), true, List.of(item.target.forRoom, item.job.forRoom));
+                    waitFor(tracked, objection.reason(), true, List.of(tracked.target.forRoom, tracked.job.forRoom));
                 } else {
-                    skip(item, objection.reason());
+                    skip(tracked, objection.reason());
                 }
             }
         }
@@ -488,7 +492,7 @@ public final class MoveRunner {
          */
         private boolean mayAccountsGrow(Allocation row) {
             String quota = view.quotaOf(row.slot().job().namespace());
-            for (Item other : moves.underWay) {
+            for (TrackedMove other : moves.underWay) {
                 Allocation moving = view.allocation(other.id);
                 boolean isPair =
                         other.move().phase() == Phase.PAIRED || other.move().phase() == Phase.PLACING_BESIDE;
@@ -512,48 +516,48 @@ public final class MoveRunner {
          * Examines a move whose successor is still to be placed. A planner that cannot place the successor concludes
          * the evaluation as if there were no move.
          */
-        private void examinePlacing(Item item, Allocation row) {
-            CodedReason obstacle = MoveRules.obstacleOfBegun(view, row, item.move());
-            boolean isForced = item.move().terms().isForced();
+        private void examinePlacing(TrackedMove tracked, Allocation row) {
+            CodedReason obstacle = MoveRules.obstacleOfBegun(view, row, tracked.move());
+            boolean isForced = tracked.move().terms().isForced();
             if (isForced && obstacle != null) {
-                skip(item, obstacle);
+                skip(tracked, obstacle);
                 return;
-            } else if (!isForced && (obstacle != null || !mayGoOn(item, row))) {
-                propose(Step.WAIT, item, NO_REASON, item.move());
+            } else if (!isForced && (obstacle != null || !mayGoOn(tracked, row))) {
+                propose(Step.WAIT, tracked, NO_REASON, tracked.move());
                 return;
-            } else if (isBeingPlanned(item.job.key)) {
+            } else if (isBeingPlanned(tracked.job.key)) {
                 return;
-            } else if (!isForced && hasJobChangedSinceBegin(item)) {
-                propose(Step.WAIT, item, NO_REASON, item.move());
+            } else if (!isForced && hasJobChangedSinceBegin(tracked)) {
+                propose(Step.WAIT, tracked, NO_REASON, tracked.move());
                 return;
             }
-            CodedReason reason = targets.refusal(item, row, view);
-            reason = reason == null ? targets.delayedJob(item, view) : reason;
-            skip(item, reason == null ? ReasonCode.TARGET_PROMISED.with(item.target.id) : reason);
+            CodedReason reason = targets.refusal(tracked, row, view);
+            reason = reason == null ? targets.delayedJob(tracked, view) : reason;
+            skip(tracked, reason == null ? ReasonCode.TARGET_PROMISED.with(tracked.target.id) : reason);
         }
 
         /** Whether the job can still spare the allocation, and no other move has taken the rest of an account. */
-        private boolean mayGoOn(Item item, Allocation row) {
-            MoveBudget budget = budgetOf(Objects.requireNonNull(view.job(item.job.key)));
-            return budget.refusalOf(row, item.move()) == null
-                    && (item.move().phase() == Phase.PLACING_BESIDE
+        private boolean mayGoOn(TrackedMove tracked, Allocation row) {
+            MoveBudget budget = budgetOf(Objects.requireNonNull(view.job(tracked.job.key)));
+            return budget.refusalOf(row, tracked.move()) == null
+                    && (tracked.move().phase() == Phase.PLACING_BESIDE
                             ? Disruption.startsFirst(view, row)
-                            : mayStopFirst(item, row, budget));
+                            : mayStopFirst(tracked, row, budget));
         }
 
-        private boolean mayStopFirst(Item item, Allocation row, MoveBudget budget) {
-            return !MoveRules.hasLostItsDrain(view, row, item.move())
-                    && (MoveRules.allowsOutage(view, row, item.move()) || budget.hasServingSibling(row));
+        private boolean mayStopFirst(TrackedMove tracked, Allocation row, MoveBudget budget) {
+            return !MoveRules.hasLostItsDrain(view, row, tracked.move())
+                    && (MoveRules.allowsOutage(view, row, tracked.move()) || budget.hasServingSibling(row));
         }
 
         /**
          * Whether a live allocation of the job has changed since the move began. If so, the planner may have counted a
          * replica as lacking that serves by now.
          */
-        private boolean hasJobChangedSinceBegin(Item item) {
-            long beginIndex = Objects.requireNonNull(StoredMove.TABLE.stored(view, item.id))
+        private boolean hasJobChangedSinceBegin(TrackedMove tracked) {
+            long beginIndex = Objects.requireNonNull(StoredMove.TABLE.stored(view, tracked.id))
                     .modifyIndex();
-            return view.cursorOfJob(item.job.key).hasLive(row -> row.modifyIndex() > beginIndex);
+            return view.cursorOfJob(tracked.job.key).hasLive(row -> row.modifyIndex() > beginIndex);
         }
 
         /**
@@ -564,36 +568,40 @@ public final class MoveRunner {
             return view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
         }
 
-        private void examineSuccessor(Item item, Allocation row) {
+        private void examineSuccessor(TrackedMove tracked, Allocation row) {
             Allocation successor = Successor.of(view, row);
             if (successor == null || !decides()) {
-                failIfLate(item, row, successor);
+                failIfLate(tracked, row, successor);
                 return;
             }
-            JobVersion job = view.job(item.job.key);
-            boolean isPair = item.move().phase() == Phase.PAIRED;
+            JobVersion job = view.job(tracked.job.key);
+            boolean isPair = tracked.move().phase() == Phase.PAIRED;
             CodedReason fault = Successor.faultOf(view, successor);
             if (isPair
                     && fault == null
                     && job != null
                     && !successor.origin().isOf(job)
                     && !MoveRules.isDraining(view, row)) {
-                propose(Step.WITHDRAW, item, NO_REASON, item.move()); // The update may leave the allocation in place.
+                propose(
+                        Step.WITHDRAW,
+                        tracked,
+                        NO_REASON,
+                        tracked.move()); // The update may leave the allocation in place.
             } else if (isPair && fault == null && MoveRules.isDraining(view, successor)) {
-                propose(Step.WITHDRAW, item, ReasonCode.SUCCESSOR_LEAVING.with(successor.nodeId()), item.move());
+                propose(Step.WITHDRAW, tracked, ReasonCode.SUCCESSOR_LEAVING.with(successor.nodeId()), tracked.move());
             } else if (Successor.isHealthy(view, successor)) {
-                propose(Step.FINISH, item, NO_REASON, item.move());
+                propose(Step.FINISH, tracked, NO_REASON, tracked.move());
             } else if (Successor.isStopped(successor) && successor.status().client() != ClientStatus.FAILED) {
-                propose(Step.WITHDRAW, item, Successor.stopOf(successor), item.move());
+                propose(Step.WITHDRAW, tracked, Successor.stopOf(successor), tracked.move());
             } else if (fault != null) {
-                propose(Step.FAIL, item, fault, item.move());
+                propose(Step.FAIL, tracked, fault, tracked.move());
             } else {
-                failIfLate(item, row, successor);
+                failIfLate(tracked, row, successor);
             }
         }
 
-        private void failIfLate(Item item, Allocation row, @Nullable Allocation successor) {
-            JobVersion job = view.job(item.job.key);
+        private void failIfLate(TrackedMove tracked, Allocation row, @Nullable Allocation successor) {
+            JobVersion job = view.job(tracked.job.key);
             TaskGroup group =
                     job == null ? null : job.spec().group(row.slot().group()).orElse(null);
             long allowedMs = group == null
@@ -602,7 +610,7 @@ public final class MoveRunner {
             if (successor == null || nowMs - successor.history().createTimeMs() >= allowedMs) {
                 CodedReason reason =
                         (successor == null ? ReasonCode.SUCCESSOR_LOST : ReasonCode.SUCCESSOR_LATE).reason();
-                propose(Step.FAIL, item, reason, item.move());
+                propose(Step.FAIL, tracked, reason, tracked.move());
             }
         }
 
@@ -621,72 +629,76 @@ public final class MoveRunner {
          * Puts the move into these lines, or skips it if it has stalled; {@code reason} is none if every server can
          * derive it.
          */
-        private void waitFor(Item item, CodedReason reason, boolean wantsRoom, List<NavigableSet<Item>> lines) {
-            if (item.hasStalled(reason, nowMs)) {
-                skip(item, ReasonCode.MOVE_STALLED.with(reason.isNone() ? refusalOfBudget(item) : reason));
+        private void waitFor(
+                TrackedMove tracked, CodedReason reason, boolean wantsRoom, List<NavigableSet<TrackedMove>> lines) {
+            if (tracked.hasStalled(reason, nowMs)) {
+                skip(tracked, ReasonCode.MOVE_STALLED.with(reason.isNone() ? refusalOfBudget(tracked) : reason));
                 return;
             }
-            item.waitIn(lines);
+            tracked.waitIn(lines);
             boolean holdsRoom =
-                    wantsRoom && (EndingWork.isAwaitedFor(reason) || !(isIdle(item.job) && isIdle(item.target)));
-            if (holdsRoom != item.move().holdsRoom()) {
+                    wantsRoom && (EndingWork.isAwaitedFor(reason) || !(isIdle(tracked.job) && isIdle(tracked.target)));
+            if (holdsRoom != tracked.move().holdsRoom()) {
                 propose(
                         holdsRoom ? Step.HOLD : Step.RELEASE,
-                        item,
+                        tracked,
                         NO_REASON,
-                        item.move().holdingRoom(holdsRoom));
+                        tracked.move().holdingRoom(holdsRoom));
             }
-            if (!item.move().hasReason(reason, view.level())) {
-                propose(Step.WAIT, item, reason, item.move().in(Phase.WAITING, reason));
+            if (!tracked.move().hasReason(reason, view.level())) {
+                propose(Step.WAIT, tracked, reason, tracked.move().in(Phase.WAITING, reason));
             }
         }
 
         /** What a move waits for that has no stored reason, while no move of its job or its target is under way. */
-        private CodedReason refusalOfBudget(Item item) {
-            return Objects.requireNonNull(budgetOf(Objects.requireNonNull(view.job(item.job.key)))
-                    .refusalOf(Objects.requireNonNull(view.allocation(item.id)), item.move()));
+        private CodedReason refusalOfBudget(TrackedMove tracked) {
+            return Objects.requireNonNull(budgetOf(Objects.requireNonNull(view.job(tracked.job.key)))
+                    .refusalOf(Objects.requireNonNull(view.allocation(tracked.id)), tracked.move()));
         }
 
-        private boolean isIdle(Party party) {
-            return party.underWay.isEmpty() && party.progressMs >= 0 && nowMs - party.progressMs >= HOLD_MS;
+        private boolean isIdle(Participant participant) {
+            return participant.underWay.isEmpty()
+                    && participant.progressMs >= 0
+                    && nowMs - participant.progressMs >= HOLD_MS;
         }
 
         /** Gives back the room that was made for a job, once the job runs, is stopped, or has not come in time. */
         private void releaseKeptRoom() {
             Map<JobKey, Boolean> served = new HashMap<>(); // look-up only
-            for (Item item : List.copyOf(moves.keeping)) {
-                JobKey roomFor = item.move().terms().roomFor();
+            for (TrackedMove tracked : List.copyOf(moves.keeping)) {
+                JobKey roomFor = tracked.move().terms().roomFor();
                 if (roomFor == null
-                        || (isIdle(item.source) && !EndingWork.delays(roomFor, item.source.id, view))
+                        || (isIdle(tracked.source) && !EndingWork.delays(roomFor, tracked.source.id, view))
                         || served.computeIfAbsent(
                                 roomFor,
-                                key -> KeptRoomWatcher.isServed(key, item.move().requestIndex(), view, nowMs))) {
-                    propose(Step.RELEASE, item, NO_REASON, item.move().holdingRoom(false));
+                                key -> KeptRoomWatcher.isServed(
+                                        key, tracked.move().requestIndex(), view, nowMs))) {
+                    propose(Step.RELEASE, tracked, NO_REASON, tracked.move().holdingRoom(false));
                 }
             }
         }
 
-        private void skip(Item item, CodedReason reason) {
-            propose(Step.SKIP, item, reason, item.move().in(Phase.SKIPPED, reason));
+        private void skip(TrackedMove tracked, CodedReason reason) {
+            propose(Step.SKIP, tracked, reason, tracked.move().in(Phase.SKIPPED, reason));
         }
 
         /**
          * Proposes a step of the move. Later decisions count on {@code proposed} until a view shows the row. A move
          * that is under way keeps its place until then, since apply may find that it has gone on.
          */
-        private void propose(Step step, Item item, CodedReason reason, StoredMove proposed) {
-            StoredMove expected = item.move().phase().isUnderWay() ? item.move() : proposed;
-            if (expected.phase() != item.move().phase()) {
-                onProgress(item);
+        private void propose(Step step, TrackedMove tracked, CodedReason reason, StoredMove proposed) {
+            StoredMove expected = tracked.move().phase().isUnderWay() ? tracked.move() : proposed;
+            if (expected.phase() != tracked.move().phase()) {
+                onProgress(tracked);
             }
-            moves.change(item, expected);
-            proposedMs.remove(item);
-            proposedMs.put(item, nowMs);
+            moves.change(tracked, expected);
+            proposedMs.remove(tracked);
+            proposedMs.put(tracked, nowMs);
             changes.computeIfAbsent(step, _ -> new ArrayList<>())
                     .add(
                             step.hasTargets()
-                                    ? new ChangeMoves.Change(item.id, item.target.id)
-                                    : new ChangeMoves.Change(item.id, reason));
+                                    ? new ChangeMoves.Change(tracked.id, tracked.target.id)
+                                    : new ChangeMoves.Change(tracked.id, reason));
         }
     }
 }

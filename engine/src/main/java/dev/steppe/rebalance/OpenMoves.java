@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The stored moves that the leader still has to look after, by job and by node. Owned by {@link MoveRunner}. */
 final class OpenMoves {
-    private static final Comparator<Item> ORDER = Comparator.comparingLong(item -> item.position);
+    private static final Comparator<TrackedMove> ORDER = Comparator.comparingLong(tracked -> tracked.position);
 
     /** A move is given up after so long without progress: time for a few successors that are late. */
     private static final long STALL_MS = 1_800_000;
@@ -30,19 +30,19 @@ final class OpenMoves {
     private static final Set<ReasonCode> FOR_EARLIER_MOVES =
             Set.of(ReasonCode.TARGET_NOT_LEFT, ReasonCode.TARGET_NEEDED_EARLIER, ReasonCode.SIBLING_MOVES_FIRST);
 
-    private final Map<AllocationId, Item> byId = new HashMap<>(); // look-up only
+    private final Map<AllocationId, TrackedMove> byId = new HashMap<>(); // look-up only
     private final Map<JobKey, OfJob> jobs = new HashMap<>(); // look-up only
     private final Map<String, OfNode> nodes = new HashMap<>(); // look-up only
 
     /** All moves that are not over. */
-    final NavigableSet<Item> open = newSet();
+    final NavigableSet<TrackedMove> open = newSet();
 
-    final NavigableSet<Item> underWay = newSet();
+    final NavigableSet<TrackedMove> underWay = newSet();
     /** The moves that are done, and keep the room that they have made for a job. */
-    final NavigableSet<Item> keeping = newSet();
+    final NavigableSet<TrackedMove> keeping = newSet();
 
     /** One move. The runner changes its copy of the row when it proposes a change, and reads it again from views. */
-    static final class Item {
+    static final class TrackedMove {
         final AllocationId id;
         final long position;
         final OfJob job;
@@ -54,9 +54,10 @@ final class OpenMoves {
         /** Log time at which the move last had a prospect; -1 before its first wait. */
         private long prospectMs = -1;
 
-        private List<NavigableSet<Item>> lines = List.of();
+        private List<NavigableSet<TrackedMove>> lines = List.of();
 
-        private Item(Allocation row, NodeAmounts amounts, StoredMove move, OfJob job, OfNode source, OfNode target) {
+        private TrackedMove(
+                Allocation row, NodeAmounts amounts, StoredMove move, OfJob job, OfNode source, OfNode target) {
             id = row.id();
             position = move.position();
             this.amounts = amounts;
@@ -70,7 +71,7 @@ final class OpenMoves {
             return move;
         }
 
-        List<Party> parties() {
+        List<Participant> participants() {
             return List.of(job, source, target);
         }
 
@@ -97,7 +98,7 @@ final class OpenMoves {
         }
 
         /** Removes the move from the lines in which it waits, and adds it to {@code newLines}. */
-        void waitIn(List<NavigableSet<Item>> newLines) {
+        void waitIn(List<NavigableSet<TrackedMove>> newLines) {
             lines.forEach(line -> line.remove(this));
             lines = newLines;
             lines.forEach(line -> line.add(this));
@@ -105,24 +106,24 @@ final class OpenMoves {
     }
 
     /** The moves of a job or a node. */
-    static class Party {
+    static class Participant {
         /** The moves that are not over. */
-        final NavigableSet<Item> open = newSet();
+        final NavigableSet<TrackedMove> open = newSet();
 
-        final NavigableSet<Item> underWay = newSet();
+        final NavigableSet<TrackedMove> underWay = newSet();
         /** The line of the moves that wait for the job's budget, or for the pace of the target. */
-        final NavigableSet<Item> forTurn = newSet();
+        final NavigableSet<TrackedMove> forTurn = newSet();
         /** The line of the moves whose target cannot accept their successor yet. */
-        final NavigableSet<Item> forRoom = newSet();
+        final NavigableSet<TrackedMove> forRoom = newSet();
         /**
          * Log time of the last begin or end of one of the moves; -1 until a round of the runner has seen that event.
          */
         long progressMs = -1;
 
-        private int itemCount;
+        private int trackedCount;
     }
 
-    static final class OfJob extends Party {
+    static final class OfJob extends Participant {
         final JobKey key;
 
         private OfJob(JobKey key) {
@@ -130,10 +131,10 @@ final class OpenMoves {
         }
     }
 
-    static final class OfNode extends Party {
+    static final class OfNode extends Participant {
         final String id;
         /** The failed moves to this node, by position. */
-        private final TreeMap<Long, Item> failed = new TreeMap<>();
+        private final TreeMap<Long, TrackedMove> failed = new TreeMap<>();
 
         int arrivingCount;
         /** The amounts needed by the moves to this node that hold their room and have no successor yet. */
@@ -149,12 +150,12 @@ final class OpenMoves {
 
         /** How many moves to this node have failed since the last successful move. */
         long failureCount() {
-            failed.values().removeIf(item -> item.modifyIndex < successIndex);
+            failed.values().removeIf(tracked -> tracked.modifyIndex < successIndex);
             return failed.size();
         }
     }
 
-    static NavigableSet<Item> newSet() {
+    static NavigableSet<TrackedMove> newSet() {
         return new TreeSet<>(ORDER);
     }
 
@@ -172,7 +173,7 @@ final class OpenMoves {
     }
 
     @Nullable
-    Item item(AllocationId id) {
+    TrackedMove tracked(AllocationId id) {
         return byId.get(id);
     }
 
@@ -186,98 +187,99 @@ final class OpenMoves {
         return nodes.get(nodeId);
     }
 
-    /** Follows the row of the allocation's move. Returns its item; null if there is no such row, or none is needed. */
+    /** Follows the row of the allocation's move. Returns the tracked move; null if no such row exists or is needed. */
     @Nullable
-    Item read(AllocationId id, StateView view) {
+    TrackedMove read(AllocationId id, StateView view) {
         StoredMove move = StoredMove.of(view, id);
         Allocation row = view.allocation(id);
         if (move != null && move.phase() == Phase.UNTRACKED) {
             move = move.isWaiting(view.cursorAt(id)) ? move.in(Phase.WAITING) : null;
         }
-        Item item = byId.get(id);
-        if (item != null && (move == null || row == null || move.position() != item.position)) {
-            count(item, -1);
-            item.waitIn(List.of());
+        TrackedMove tracked = byId.get(id);
+        if (tracked != null && (move == null || row == null || move.position() != tracked.position)) {
+            count(tracked, -1);
+            tracked.waitIn(List.of());
             byId.remove(id);
-            leave(item);
-            item = null;
+            leave(tracked);
+            tracked = null;
         }
         if (move == null || row == null) {
             return null;
         }
-        if (item == null) {
+        if (tracked == null) {
             OfJob job = jobs.computeIfAbsent(row.slot().job(), OfJob::new);
             OfNode source = nodes.computeIfAbsent(row.nodeId(), OfNode::new);
-            item = new Item(
+            tracked = new TrackedMove(
                     row,
                     NodeAmounts.of(row, view),
                     move,
                     job,
                     source,
                     nodes.computeIfAbsent(move.toNodeId(), OfNode::new));
-            byId.put(id, item);
-            item.parties().forEach(party -> party.itemCount++);
-            count(item, 1);
+            byId.put(id, tracked);
+            tracked.participants().forEach(participant -> participant.trackedCount++);
+            count(tracked, 1);
         }
-        item.modifyIndex =
+        tracked.modifyIndex =
                 Objects.requireNonNull(StoredMove.TABLE.stored(view, id)).modifyIndex();
         if (move.phase() == Phase.DONE && (move.terms().roomFor() == null || move.holdsRoom())) {
-            item.target.successIndex = Math.max(item.target.successIndex, item.modifyIndex);
+            tracked.target.successIndex = Math.max(tracked.target.successIndex, tracked.modifyIndex);
         }
-        change(item, move);
-        return item;
+        change(tracked, move);
+        return tracked;
     }
 
-    private void leave(Item item) {
-        item.parties().forEach(party -> party.itemCount--);
-        jobs.computeIfPresent(item.job.key, (key, job) -> isUnused(job) ? null : job);
-        nodes.computeIfPresent(item.source.id, (id, node) -> isUnused(node) ? null : node);
-        nodes.computeIfPresent(item.target.id, (id, node) -> isUnused(node) ? null : node);
+    private void leave(TrackedMove tracked) {
+        tracked.participants().forEach(participant -> participant.trackedCount--);
+        jobs.computeIfPresent(tracked.job.key, (key, job) -> isUnused(job) ? null : job);
+        nodes.computeIfPresent(tracked.source.id, (id, node) -> isUnused(node) ? null : node);
+        nodes.computeIfPresent(tracked.target.id, (id, node) -> isUnused(node) ? null : node);
     }
 
-    private static boolean isUnused(Party party) {
-        return party.itemCount == 0;
+    private static boolean isUnused(Participant participant) {
+        return participant.trackedCount == 0;
     }
 
     /** Replaces the copy of the row. */
-    void change(Item item, StoredMove move) {
-        count(item, -1);
-        item.move = move;
-        count(item, 1);
+    void change(TrackedMove tracked, StoredMove move) {
+        count(tracked, -1);
+        tracked.move = move;
+        count(tracked, 1);
         if (move.phase() != Phase.WAITING) {
-            item.waitIn(List.of());
-            item.prospectMs = -1;
+            tracked.waitIn(List.of());
+            tracked.prospectMs = -1;
         }
     }
 
     /** Adds (1) or removes (-1) the move wherever its phase counts. */
-    private void count(Item item, int sign) {
-        Phase phase = item.move.phase();
-        NodeAmounts amounts = item.amounts.times(sign);
-        for (Party party : item.parties()) {
-            enter(party.open, item, sign > 0 && !phase.isOver());
-            enter(party.underWay, item, sign > 0 && phase.isUnderWay());
+    private void count(TrackedMove tracked, int sign) {
+        Phase phase = tracked.move.phase();
+        NodeAmounts amounts = tracked.amounts.times(sign);
+        for (Participant participant : tracked.participants()) {
+            enter(participant.open, tracked, sign > 0 && !phase.isOver());
+            enter(participant.underWay, tracked, sign > 0 && phase.isUnderWay());
         }
-        enter(open, item, sign > 0 && !phase.isOver());
-        enter(underWay, item, sign > 0 && phase.isUnderWay());
-        enter(keeping, item, sign > 0 && phase.isOver() && item.move.holdsRoom());
-        item.target.failed.compute(
-                item.position, (position, before) -> sign > 0 && phase == Phase.FAILED ? item : null);
-        item.target.arrivingCount += phase.isUnderWay() ? sign : 0;
-        if (item.isToArrive()) {
-            item.target.relief = item.target.relief.minus(amounts);
-            item.target.promised = item.move.holdsRoom() ? item.target.promised.plus(amounts) : item.target.promised;
+        enter(open, tracked, sign > 0 && !phase.isOver());
+        enter(underWay, tracked, sign > 0 && phase.isUnderWay());
+        enter(keeping, tracked, sign > 0 && phase.isOver() && tracked.move.holdsRoom());
+        tracked.target.failed.compute(
+                tracked.position, (position, before) -> sign > 0 && phase == Phase.FAILED ? tracked : null);
+        tracked.target.arrivingCount += phase.isUnderWay() ? sign : 0;
+        if (tracked.isToArrive()) {
+            tracked.target.relief = tracked.target.relief.minus(amounts);
+            tracked.target.promised =
+                    tracked.move.holdsRoom() ? tracked.target.promised.plus(amounts) : tracked.target.promised;
         }
-        if (item.isToLeave()) {
-            item.source.relief = item.source.relief.plus(amounts);
+        if (tracked.isToLeave()) {
+            tracked.source.relief = tracked.source.relief.plus(amounts);
         }
     }
 
-    private static void enter(Set<Item> set, Item item, boolean isMember) {
+    private static void enter(Set<TrackedMove> set, TrackedMove tracked, boolean isMember) {
         if (isMember) {
-            set.add(item);
+            set.add(tracked);
         } else {
-            set.remove(item);
+            set.remove(tracked);
         }
     }
 }

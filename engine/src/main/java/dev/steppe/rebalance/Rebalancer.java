@@ -20,9 +20,9 @@ import dev.steppe.move.MoveRules;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.move.StoredMove;
 import dev.steppe.rank.Scorer;
+import dev.steppe.search.fleet.EmbedderTerms;
 import dev.steppe.search.fleet.FleetSearch;
 import dev.steppe.search.fleet.FleetSearch.Mode;
-import dev.steppe.search.fleet.OwnTerms;
 import dev.steppe.state.StateView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public record Rebalancer(
         PluginChecks checks,
         List<Scorer> scorers,
-        OwnTerms own,
+        EmbedderTerms own,
         FleetSearch.Defaults defaults,
         Function<StateView, Claims> claims,
         boolean isOfEngine) {
@@ -65,11 +65,11 @@ public record Rebalancer(
 
     /** A rebalancer with the built-in terms, and with scorers that choose among equal targets. */
     public Rebalancer(PluginChecks checks, List<Scorer> scorers, Function<StateView, Claims> claims) {
-        this(checks, scorers, OwnTerms.NONE, FleetSearch.Defaults.STANDARD, claims, true);
+        this(checks, scorers, EmbedderTerms.NONE, FleetSearch.Defaults.STANDARD, claims, true);
     }
 
     /** A rebalancer without an engine, and so without claims of waiting jobs. */
-    public Rebalancer(PluginChecks checks, List<Scorer> scorers, OwnTerms own, FleetSearch.Defaults defaults) {
+    public Rebalancer(PluginChecks checks, List<Scorer> scorers, EmbedderTerms own, FleetSearch.Defaults defaults) {
         this(checks, scorers, own, defaults, view -> Claims.NONE, false);
     }
 

@@ -54,9 +54,9 @@ final class GroupReconciler extends GroupStep {
     private final GroupUpdate update;
     private final BitSet destructive = new BitSet();
     private final BitSet inPlace = new BitSet();
-    private final List<Item> items = new ArrayList<>();
+    private final List<PendingPlacement> pendingPlacements = new ArrayList<>();
     private final List<Placement> places = new ArrayList<>();
-    private int extraCount; // items that only the serving version's higher count requires
+    private int extraCount; // placements that only the serving version's higher count requires
     private int waitingCount; // lost allocations that are replaced once their clients must have stopped them
 
     private enum Cause {
@@ -72,8 +72,9 @@ final class GroupReconciler extends GroupStep {
      * Allocations to place under {@code count} names from {@code ordinal} on; {@code isServing}: with the serving
      * version, even while canaries are being tried.
      */
-    private record Item(int ordinal, int count, @Nullable Allocation previous, Cause cause, boolean isServing) {
-        Item(int ordinal, @Nullable Allocation previous, Cause cause) {
+    private record PendingPlacement(
+            int ordinal, int count, @Nullable Allocation previous, Cause cause, boolean isServing) {
+        PendingPlacement(int ordinal, @Nullable Allocation previous, Cause cause) {
             this(ordinal, 1, previous, cause, false);
         }
     }
@@ -95,7 +96,7 @@ final class GroupReconciler extends GroupStep {
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
         boolean isReady = update.isRolling();
-        collectItems();
+        collectPendingPlacements();
         if (isReady) {
             replaceRevived();
             replaceFailed();
@@ -106,12 +107,12 @@ final class GroupReconciler extends GroupStep {
         }
         members.lostWaits.renew();
         beginDeployment();
-        for (Item item : items) {
-            if (isReady || isRepair(item)) {
-                place(item);
-            } else if (item.ordinal() < update.haltedCount()) {
-                int count = Math.min(item.count(), update.haltedCount() - item.ordinal());
-                place(new Item(item.ordinal(), count, item.previous(), item.cause(), false));
+        for (PendingPlacement pending : pendingPlacements) {
+            if (isReady || isRepair(pending)) {
+                place(pending);
+            } else if (pending.ordinal() < update.haltedCount()) {
+                int count = Math.min(pending.count(), update.haltedCount() - pending.ordinal());
+                place(new PendingPlacement(pending.ordinal(), count, pending.previous(), pending.cause(), false));
             }
         }
         updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
@@ -138,19 +139,19 @@ final class GroupReconciler extends GroupStep {
     }
 
     /**
-     * The number of items to place, without new allocations that wait for their quota. These must not stall the update,
-     * which may be what makes room.
+     * The number of allocations to place, without new allocations that wait for their quota. These must not stall the
+     * update, which may be what makes room.
      */
     private int placeableCount() {
-        int freshCount = countOf(item -> item.cause() == Cause.FRESH);
+        int freshCount = countOf(pending -> pending.cause() == Cause.FRESH);
         int admittedCount = freshCount == 0 ? 0 : input.nodes().admittedByQuota(job, group, freshCount);
-        return countOf(item -> item.cause() != Cause.FRESH) + admittedCount;
+        return countOf(pending -> pending.cause() != Cause.FRESH) + admittedCount;
     }
 
-    private int countOf(Predicate<Item> kind) {
+    private int countOf(Predicate<PendingPlacement> kind) {
         int count = 0;
-        for (Item item : items) {
-            count += kind.test(item) ? item.count() : 0;
+        for (PendingPlacement pending : pendingPlacements) {
+            count += kind.test(pending) ? pending.count() : 0;
         }
         return count;
     }
@@ -301,7 +302,7 @@ final class GroupReconciler extends GroupStep {
     }
 
     /** Collects what to place: replacements for failed and lost allocations, then allocations for free names. */
-    private void collectItems() {
+    private void collectPendingPlacements() {
         BitSet kept = members.holders();
         removeTriedCanaries(kept);
         kept.andNot(AllocationColumns.where(kept, members::isUnknownAndReplaced));
@@ -325,8 +326,9 @@ final class GroupReconciler extends GroupStep {
                 members.slots.release(allocation.slot().ordinal());
             }
         }
-        sorted(members.rescheduledNow).forEach(row -> items.add(new Item(nameOf(row), row, Cause.RESCHEDULED)));
-        lost.forEach(row -> items.add(new Item(nameOf(row), row, Cause.LOST)));
+        sorted(members.rescheduledNow)
+                .forEach(row -> pendingPlacements.add(new PendingPlacement(nameOf(row), row, Cause.RESCHEDULED)));
+        lost.forEach(row -> pendingPlacements.add(new PendingPlacement(nameOf(row), row, Cause.LOST)));
         extraCount = Math.max(0, filledCount - Math.max(keptCount, group.count()));
         addMissing(filledCount);
     }
@@ -342,8 +344,8 @@ final class GroupReconciler extends GroupStep {
     }
 
     /**
-     * Adds items until the current and the serving version reach their counts. Consecutive names without a predecessor
-     * share an item, so the cost does not depend on how many are missing.
+     * Adds placements until the current and the serving version reach their counts. Consecutive names without a
+     * predecessor share a pending placement, so the cost does not depend on how many are missing.
      */
     private void addMissing(int filledCount) {
         boolean isBeside =
@@ -377,7 +379,8 @@ final class GroupReconciler extends GroupStep {
                 furtherCount = members.slots.takeAfter(ordinal, Math.min(end, ordinal + alikeCount));
             }
             if (isServing || !isExtra) {
-                items.add(new Item(ordinal, 1 + furtherCount, previous, isLost ? Cause.LOST : Cause.FRESH, isServing));
+                pendingPlacements.add(new PendingPlacement(
+                        ordinal, 1 + furtherCount, previous, isLost ? Cause.LOST : Cause.FRESH, isServing));
                 extraCount += isExtra ? 1 : 0;
             }
             count += furtherCount;
@@ -399,7 +402,7 @@ final class GroupReconciler extends GroupStep {
                 .toList();
         for (Allocation previous : lost) {
             int ordinal = members.slots.take(previous.slot().ordinal());
-            items.add(new Item(ordinal, predecessors.remove(ordinal), Cause.LOST));
+            pendingPlacements.add(new PendingPlacement(ordinal, predecessors.remove(ordinal), Cause.LOST));
         }
         return lost.size();
     }
@@ -439,7 +442,7 @@ final class GroupReconciler extends GroupStep {
     }
 
     /**
-     * The last holder of each free name, if that holder awaits a replacement which no item provides. Canaries are left
+     * The last holder of each free name, if that holder awaits a replacement which is not pending. Canaries are left
      * out: they only shared the name, and their version is not the version to place.
      */
     private NavigableMap<Integer, Allocation> predecessors() {
@@ -458,8 +461,8 @@ final class GroupReconciler extends GroupStep {
                 predecessors.put(ordinal, holder);
             }
         });
-        for (Item item : items) {
-            Allocation previous = Objects.requireNonNull(item.previous());
+        for (PendingPlacement pending : pendingPlacements) {
+            Allocation previous = Objects.requireNonNull(pending.previous());
             predecessors.remove(previous.slot().ordinal(), previous);
         }
         return predecessors;
@@ -480,7 +483,7 @@ final class GroupReconciler extends GroupStep {
 
     /** Adds the group's goal if it needs a new deployment. */
     private void beginDeployment() {
-        int desiredTotal = destructive.cardinality() + inPlace.cardinality() + countOf(item -> true) - extraCount;
+        int desiredTotal = destructive.cardinality() + inPlace.cardinality() + countOf(pending -> true) - extraCount;
         boolean isUpdating = !destructive.isEmpty() || !inPlace.isEmpty();
         if (update.needsDeployment(isUpdating, desiredTotal != 0, members.hasCurrent)) {
             update.begin(desiredTotal);
@@ -505,33 +508,33 @@ final class GroupReconciler extends GroupStep {
 
     private void placeCanaries(int[] ordinals) {
         for (int ordinal : ordinals) {
-            places.add(wanted(new Item(ordinal, null, Cause.CANARY), null));
+            places.add(wanted(new PendingPlacement(ordinal, null, Cause.CANARY), null));
         }
         count(Change.CANARY, ordinals.length);
     }
 
     /**
-     * Whether the item is placed even if the version is paused, failed, or waits for its canaries: replacements of lost
-     * allocations, and of failed ones unless their own deployment failed and nobody has forced it.
+     * Whether the placement is made even if the version is paused, failed, or waits for its canaries: replacements of
+     * lost allocations, and of failed ones unless their own deployment failed and nobody has forced it.
      */
-    private boolean isRepair(Item item) {
-        Allocation previous = item.previous();
-        if (previous == null || item.cause() != Cause.RESCHEDULED) {
-            return item.cause() == Cause.LOST || item.isServing();
+    private boolean isRepair(PendingPlacement pending) {
+        Allocation previous = pending.previous();
+        if (previous == null || pending.cause() != Cause.RESCHEDULED) {
+            return pending.cause() == Cause.LOST || pending.isServing();
         }
         return !isOfFailedDeployment(previous)
                 || previous.history().transition().forceReschedule();
     }
 
-    private void place(Item item) {
-        Allocation previous = item.previous();
+    private void place(PendingPlacement pending) {
+        Allocation previous = pending.previous();
         Plan.Stop stop = null;
-        if (previous != null && item.cause() == Cause.RESCHEDULED && isStoppedOnReplacement(previous)) {
+        if (previous != null && pending.cause() == Cause.RESCHEDULED && isStoppedOnReplacement(previous)) {
             stop = new Plan.Stop(previous.id(), false, StopReason.RESCHEDULED);
             count(Change.STOP, 1);
         }
-        places.add(wanted(item, stop));
-        count(Change.PLACE, item.count());
+        places.add(wanted(pending, stop));
+        count(Change.PLACE, pending.count());
     }
 
     /**
@@ -572,7 +575,7 @@ final class GroupReconciler extends GroupStep {
                     && allocation.history().transition().migrateDisablePlacement()
                     && !allocation.history().transition().reschedule();
             if (!isRescheduled && !isDrained) {
-                places.add(wanted(new Item(nameOf(allocation), allocation, Cause.MIGRATED), null));
+                places.add(wanted(new PendingPlacement(nameOf(allocation), allocation, Cause.MIGRATED), null));
             }
         }
         count(Change.MIGRATE, members.migrating.size());
@@ -583,55 +586,55 @@ final class GroupReconciler extends GroupStep {
         JobMoves.Next next = input.moves().next();
         if (next != null && next.startsFirst() && members.stays(next.allocation())) {
             Allocation allocation = next.allocation();
-            draft.beside = wanted(new Item(allocation.slot().ordinal(), allocation, Cause.MIGRATED), null);
+            draft.beside = wanted(new PendingPlacement(allocation.slot().ordinal(), allocation, Cause.MIGRATED), null);
             count(Change.MIGRATE, 1);
         }
     }
 
-    private Placement wanted(Item item, Plan.@Nullable Stop stop) {
-        Allocation previous = item.previous();
+    private Placement wanted(PendingPlacement pending, Plan.@Nullable Stop stop) {
+        Allocation previous = pending.previous();
         JobMoves.Next next = input.moves().next();
         boolean isMoved = next != null
-                && item.cause() == Cause.MIGRATED
+                && pending.cause() == Cause.MIGRATED
                 && next.allocation().equals(previous);
-        boolean isCanary = item.cause() == Cause.CANARY
+        boolean isCanary = pending.cause() == Cause.CANARY
                 || (update.isCanarying()
                         && previous != null
-                        && item.cause() != Cause.LOST
+                        && pending.cause() != Cause.LOST
                         && members.isCanary(previous));
         boolean isBeside = update.isCanarying() && !isCanary && !context.isHalted();
         JobVersion version = isBeside ? members.serving().versionFor(previous) : update.version();
         if (previous != null
-                && (isMoved ? !isDownAndGivenUp(previous) : !isBeside && keepsVersionWhenForcedOut(previous, item))
+                && (isMoved ? !isDownAndGivenUp(previous) : !isBeside && keepsVersionWhenForcedOut(previous, pending))
                 && input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
             // A move is no update: it must not put an untried or failed version in the place of one that serves.
             version = Objects.requireNonNullElse(input.versionOf(previous.origin()), version);
         }
         return new Placement(
                 group.name(),
-                item.ordinal(),
+                pending.ordinal(),
                 version,
                 update.isCounted() && version.version() == job.version(),
                 previous == null ? null : previous.id(),
                 stop,
                 isCanary && update.isCounted(),
-                item.cause() == Cause.RESCHEDULED,
+                pending.cause() == Cause.RESCHEDULED,
                 next != null && isMoved ? next.toNodeId() : "",
-                item.count());
+                pending.count());
     }
 
     /**
      * Whether the allocation had to leave its node without a move, as at the deadline of a drain, while the current
      * version is paused or has failed. A job of several regions keeps only its stable version in this way.
      */
-    private boolean keepsVersionWhenForcedOut(Allocation previous, Item item) {
+    private boolean keepsVersionWhenForcedOut(Allocation previous, PendingPlacement pending) {
         JobVersion own = input.versionOf(previous.origin());
         Deployment current = context.current();
         return current != null
                 && (current.status() == DeploymentStatus.PAUSED || context.isFailed())
                 && !context.isHalted()
                 && !previous.origin().canary()
-                && isDrainedOut(previous, item)
+                && isDrainedOut(previous, pending)
                 && own != null
                 && (job.spec().multiregion() == null || own.equals(input.stable()));
     }
@@ -640,12 +643,12 @@ final class GroupReconciler extends GroupStep {
      * Whether a drain or a move forced the allocation out. An operator's stop of one allocation is no drain: it
      * requests the current version.
      */
-    private boolean isDrainedOut(Allocation previous, Item item) {
+    private boolean isDrainedOut(Allocation previous, PendingPlacement pending) {
         StopCause cause = previous.status().cause();
         NodeRow node = input.nodes().node(previous.nodeId());
-        return item.cause() == Cause.MIGRATED
+        return pending.cause() == Cause.MIGRATED
                 ? node != null && node.wasDrainedSince(previous.history().createTimeMs())
-                : item.cause() == Cause.LOST && (cause == StopCause.DRAINED || cause == StopCause.MOVED);
+                : pending.cause() == Cause.LOST && (cause == StopCause.DRAINED || cause == StopCause.MOVED);
     }
 
     /**
@@ -667,6 +670,6 @@ final class GroupReconciler extends GroupStep {
                 && input.moves().pairs().isEmpty()
                 && members.rescheduledNow.isEmpty()
                 && members.rescheduledLater.isEmpty()
-                && items.isEmpty();
+                && pendingPlacements.isEmpty();
     }
 }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Lowers the cost by simulated annealing over {@link Steps}. Owned by one search.
+ * Lowers the cost by simulated annealing over {@link LocalMoves}. Owned by one search.
  *
  * <p>The costs have no known unit, so the temperatures come from a sample of steps: the first is a part of the large
  * gains on offer, the last a part of the smallest changes. A moved item pays a toll in proportion to the temperature.
@@ -35,17 +35,17 @@ final class Annealing {
     private final Arrangement current;
     private final Layout layout;
     private final Candidates candidates;
-    private final Steps steps;
+    private final LocalMoves localMoves;
     private final SearchRandom random;
     private double hot;
     private double cold;
     /** Positive while the chains have had less than their part. */
     private double chainCredit;
 
-    Annealing(Arrangement current, Candidates candidates, Steps steps) {
+    Annealing(Arrangement current, Candidates candidates, LocalMoves localMoves) {
         this.current = current;
         this.candidates = candidates;
-        this.steps = steps;
+        this.localMoves = localMoves;
         layout = current.layout;
         random = current.random;
     }
@@ -122,7 +122,7 @@ final class Annealing {
         }
         int from = layout.nodeOf[item];
         int other = layout.fits(item, to) || layout.counts[to] == 0 ? -1 : candidates.itemOn(to);
-        if (Double.isNaN(other < 0 ? steps.shiftChange(item, to) : steps.swapChange(item, other))) {
+        if (Double.isNaN(other < 0 ? localMoves.shiftChange(item, to) : localMoves.swapChange(item, other))) {
             return Double.NaN;
         }
         double before = current.cost();
@@ -140,7 +140,7 @@ final class Annealing {
     }
 
     private void runUntil(long endStep, double temperature, boolean saves) {
-        steps.toll = TOLL * temperature;
+        localMoves.toll = TOLL * temperature;
         while (layout.stepCount < endStep) {
             long before = layout.stepCount;
             boolean isChain = chainCredit > 0;
@@ -149,7 +149,7 @@ final class Annealing {
             }
             chainCredit += (CHAIN_PART - (isChain ? 1 : 0)) * (layout.stepCount - before);
         }
-        steps.toll = 0;
+        localMoves.toll = 0;
     }
 
     private boolean step(int item, boolean isChain, double temperature) {
@@ -157,7 +157,7 @@ final class Annealing {
         int to = layout.nodeOf[item] == NO_NODE ? NO_NODE : candidates.targetFor(item);
         if (to == NO_NODE) {
             if (current.problem.isOrdered && layout.moved.contains(item)) {
-                steps.reorder(item);
+                localMoves.reorder(item);
             }
             return false;
         }
@@ -165,11 +165,11 @@ final class Annealing {
         double heat = isUnpaid(to) ? 0 : temperature * ALLOWANCES[random.below(ALLOWANCES.length)];
         double allowance = heat - current.tolerance();
         if (isChain) {
-            return steps.chain(item, to, allowance);
+            return localMoves.chain(item, to, allowance);
         } else if (layout.counts[to] == 0 || (layout.fits(item, to) && random.below(2) == 0)) {
-            return steps.shift(item, to, allowance);
+            return localMoves.shift(item, to, allowance);
         }
-        return steps.swap(item, partnerOn(to, item), allowance);
+        return localMoves.swap(item, partnerOn(to, item), allowance);
     }
 
     /** The item closest in size among a few random items of the node. */

@@ -68,7 +68,7 @@ public final class Search {
     private final Arrangement current;
     private final Layout layout;
     private final Candidates candidates;
-    private final Steps steps;
+    private final LocalMoves localMoves;
     private final Annealing annealing;
     private final EjectionPool pool;
     private final boolean hasPrices;
@@ -90,8 +90,8 @@ public final class Search {
         current = new Arrangement(problem, seed);
         layout = current.layout;
         candidates = new Candidates(current);
-        steps = new Steps(current, candidates);
-        annealing = new Annealing(current, candidates, steps);
+        localMoves = new LocalMoves(current, candidates);
+        annealing = new Annealing(current, candidates, localMoves);
         pool = new EjectionPool(current, candidates);
         hasPrices = Arrays.stream(problem.prices).anyMatch(price -> price > 0);
         startCost = current.cost();
@@ -193,13 +193,13 @@ public final class Search {
 
     private boolean sendsHome(int item) {
         int home = problem.homes[item];
-        steps.begin();
+        localMoves.begin();
         current.move(item, home);
-        if (steps.conclude(current.tolerance())) {
+        if (localMoves.conclude(current.tolerance())) {
             return true;
         }
         for (int other : Arrays.copyOf(layout.contents[home], layout.counts[home])) {
-            if (problem.homes[other] != home && steps.swap(item, other, current.tolerance())) {
+            if (problem.homes[other] != home && localMoves.swap(item, other, current.tolerance())) {
                 return true;
             }
         }

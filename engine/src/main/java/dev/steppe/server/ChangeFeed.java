@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * that it sees everything. Access modes: a subscription is marked as idle before its missed views are read again.
  */
 final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
-    private static final Feeding[] NONE = {};
+    private static final FeedSubscription[] NONE = {};
     /** How long a rejected task waits before it is offered again. */
     private static final long REJECTED_WAIT_NS = 100_000_000;
     /** How long closing waits for an executor that blocks. */
@@ -36,7 +36,7 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
 
     private final String name;
     private final boolean isInvoked;
-    private volatile Feeding[] feedings = NONE;
+    private volatile FeedSubscription[] subscriptions = NONE;
     private volatile @Nullable StateView latest;
     private volatile @Nullable Thread thread;
     private volatile boolean isClosed;
@@ -56,9 +56,9 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     @Override
     public void onView(StateView view) {
         latest = view; // Before the subscriptions are read: a new one sees this view, or is seen here.
-        Feeding[] all = feedings;
+        FeedSubscription[] all = subscriptions;
         boolean isWanted = false;
-        for (Feeding other : all) {
+        for (FeedSubscription other : all) {
             if (other.wantsViews.getAsBoolean()) {
                 other.missed.add(view);
                 isWanted = true;
@@ -84,10 +84,10 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
             Consumer<? super StateChange> listener,
             Executor executor,
             CompletableFuture<?> recovered) {
-        Feeding feeding = new Feeding(
+        FeedSubscription subscription = new FeedSubscription(
                 sinceIndex, Required.value("listener", listener), Required.value("executor", executor), () -> true);
-        feeding.begin = recovered.thenRun(() -> add(feeding));
-        return feeding;
+        subscription.begin = recovered.thenRun(() -> add(subscription));
+        return subscription;
     }
 
     /**
@@ -95,17 +95,17 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
      * for each view, and wakes no thread for a view that is not wanted. The next change then has no journals.
      */
     void follow(long sinceIndex, Consumer<? super StateChange> listener, BooleanSupplier wantsViews) {
-        add(new Feeding(sinceIndex, listener, Runnable::run, wantsViews));
+        add(new FeedSubscription(sinceIndex, listener, Runnable::run, wantsViews));
     }
 
-    private void add(Feeding feeding) {
+    private void add(FeedSubscription subscription) {
         synchronized (this) {
-            if (isClosed || feeding.isOver) {
+            if (isClosed || subscription.isOver) {
                 return;
             }
-            Feeding[] longer = Arrays.copyOf(feedings, feedings.length + 1);
-            longer[longer.length - 1] = feeding;
-            feedings = longer;
+            FeedSubscription[] longer = Arrays.copyOf(subscriptions, subscriptions.length + 1);
+            longer[longer.length - 1] = subscription;
+            subscriptions = longer;
             if (thread == null && !isInvoked) {
                 Thread made = new NamedThreads(name + "-watch", HaltSwitch.log()).newThread(this::run);
                 thread = made;
@@ -124,9 +124,11 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         }
     }
 
-    private synchronized void remove(Feeding feeding) {
-        feeding.isOver = true;
-        feedings = Arrays.stream(feedings).filter(other -> other != feeding).toArray(Feeding[]::new);
+    private synchronized void remove(FeedSubscription subscription) {
+        subscription.isOver = true;
+        subscriptions = Arrays.stream(subscriptions)
+                .filter(other -> other != subscription)
+                .toArray(FeedSubscription[]::new);
     }
 
     private void run() {
@@ -174,7 +176,7 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     /** Hands each subscription with news to its executor; false if one of them rejected it. */
     boolean dispatch() {
         boolean areAllTaken = true;
-        for (Feeding other : feedings) {
+        for (FeedSubscription other : subscriptions) {
             areAllTaken &= other.offer();
         }
         return areAllTaken;
@@ -186,7 +188,7 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         Thread running;
         synchronized (this) {
             isClosed = true;
-            feedings = NONE;
+            subscriptions = NONE;
             running = thread;
         }
         if (running != null && running != Thread.currentThread()) {
@@ -204,7 +206,7 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     }
 
     /** One subscription. */
-    private final class Feeding implements Subscription, Runnable {
+    private final class FeedSubscription implements Subscription, Runnable {
         private final Consumer<? super StateChange> listener;
         private final Executor executor;
         private final BooleanSupplier wantsViews;
@@ -221,7 +223,7 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         /** The last index that the listener has seen; only the running task uses it. */
         private long seenIndex;
 
-        private Feeding(
+        private FeedSubscription(
                 long sinceIndex,
                 Consumer<? super StateChange> listener,
                 Executor executor,

@@ -24,13 +24,13 @@ final class Forecasts {
     private static final long REUSE_MIN_MS = 1_000;
 
     private final Supplier<Planner> planners;
-    private @Nullable Made last;
+    private @Nullable CachedForecast last;
 
     /**
      * A cached forecast. It holds no view, which would keep old pages of the state alive. {@code claimsIndex} is -1
      * without a leader's claims.
      */
-    private record Made(long index, long claimsIndex, long untilMs, StartForecast forecast) {}
+    private record CachedForecast(long index, long claimsIndex, long untilMs, StartForecast forecast) {}
 
     /** {@code planners} supplies a new planner for each forecast. */
     Forecasts(Supplier<Planner> planners) {
@@ -58,7 +58,7 @@ final class Forecasts {
     private synchronized StartForecast forecast(
             StateView view, @Nullable QueueView leaders, long nowMs, List<JobKey> jobs, @Nullable JobKey wanted) {
         long claimsIndex = leaders == null ? -1 : leaders.view().index();
-        Made known = last;
+        CachedForecast known = last;
         boolean isCurrent = known != null
                 && known.index == view.index()
                 && known.claimsIndex == claimsIndex
@@ -69,7 +69,8 @@ final class Forecasts {
         // A caller that asks about a second job of the same view is likely to ask about more.
         StartForecast forecast = StartForecast.of(
                 new StartForecast.Basis(view, leaders, planners.get(), nowMs), jobs, isCurrent ? null : wanted);
-        last = new Made(view.index(), claimsIndex, Math.max(forecast.validUntilMs(), nowMs + REUSE_MIN_MS), forecast);
+        last = new CachedForecast(
+                view.index(), claimsIndex, Math.max(forecast.validUntilMs(), nowMs + REUSE_MIN_MS), forecast);
         return forecast;
     }
 }

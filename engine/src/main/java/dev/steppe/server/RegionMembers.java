@@ -29,12 +29,12 @@ record RegionMembers(
         RaftServer<?> raft,
         @Nullable ExternalLinks links,
         boolean isAlone) implements MemberLinks {
-    private static final LeaderRequests.Patience UNLIMITED = new LeaderRequests.Patience(
-            LeaderRequests.Patience.WITHOUT_LIMIT, LeaderRequests.Patience.WITHOUT_LIMIT, false);
-    private static final LeaderRequests.Patience TIMEOUT = new LeaderRequests.Patience(10_000, 30_000, false);
+    private static final LeaderRequests.Timeouts UNLIMITED = new LeaderRequests.Timeouts(
+            LeaderRequests.Timeouts.WITHOUT_LIMIT, LeaderRequests.Timeouts.WITHOUT_LIMIT, false);
+    private static final LeaderRequests.Timeouts TIMEOUT = new LeaderRequests.Timeouts(10_000, 30_000, false);
 
     @Override
-    public LeaderRequests.Patience timeout() {
+    public LeaderRequests.Timeouts timeout() {
         return isAlone ? UNLIMITED : TIMEOUT;
     }
 

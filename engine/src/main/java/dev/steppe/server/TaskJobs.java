@@ -34,7 +34,7 @@ import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.reason.ReasonCode;
-import dev.steppe.pipeline.Binding;
+import dev.steppe.pipeline.DependencyBinding;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.pipeline.TaskEnd;
 import dev.steppe.state.StateView;
@@ -220,7 +220,7 @@ final class TaskJobs {
 
     /** Whether the view has the task, or its outcome. */
     static boolean isKnown(JobKey key, StateView view) {
-        return !Binding.isUnknown(view, key);
+        return !DependencyBinding.isUnknown(view, key);
     }
 
     /** The status of a task; null if the view does not know it. */

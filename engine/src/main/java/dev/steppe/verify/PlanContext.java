@@ -43,7 +43,7 @@ final class PlanContext {
     private final ConditionParser conditionParser;
     private final ConditionCache conditions;
     private final LegacyChecks legacyChecks;
-    private final PlacedNodes placed;
+    private final AcceptedPlacements placed;
     private final @Nullable QuotaBudget quota;
     private @Nullable LiveCount latestLive; // null until the allocations are counted
     private @Nullable Map<String, LiveCount> liveByGroup; // null while there is at most one group; never iterated
@@ -90,7 +90,7 @@ final class PlanContext {
         this.conditions = conditions;
         this.legacyChecks = legacyChecks;
         places = PlaceColumns.of(plan.places());
-        placed = new PlacedNodes(places.size());
+        placed = new AcceptedPlacements(places.size());
         quota = places.isEmpty() ? null : Quota.budgetOf(view, plan.job().namespace());
         for (int i = 0; i < plan.marks().size(); i++) {
             Plan.Mark mark = plan.marks().get(i);
@@ -158,7 +158,7 @@ final class PlanContext {
     }
 
     /** The placements accepted so far. */
-    PlacedNodes placed() {
+    AcceptedPlacements placed() {
         return placed;
     }
 

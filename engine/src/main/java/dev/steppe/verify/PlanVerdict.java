@@ -34,9 +34,9 @@ public sealed interface PlanVerdict {
 
     /** The whole plan is accepted. */
     final class Accepted implements PlanVerdict {
-        private final PlacedNodes nodes;
+        private final AcceptedPlacements nodes;
 
-        Accepted(PlacedNodes nodes) {
+        Accepted(AcceptedPlacements nodes) {
             this.nodes = nodes;
         }
 
@@ -79,13 +79,13 @@ public sealed interface PlanVerdict {
     /** Some rows are refused, all others are accepted. */
     final class Partial implements PlanVerdict {
         private final List<RowRefusal> refusals;
-        private final PlacedNodes nodes;
+        private final AcceptedPlacements nodes;
         private final BitSet places = new BitSet();
         private final BitSet stops = new BitSet();
         private final BitSet updates = new BitSet();
         private final BitSet marks = new BitSet();
 
-        Partial(List<RowRefusal> refusals, PlacedNodes nodes) {
+        Partial(List<RowRefusal> refusals, AcceptedPlacements nodes) {
             this.refusals = List.copyOf(refusals);
             this.nodes = nodes;
             for (RowRefusal refusal : refusals) {

@@ -172,7 +172,7 @@ public final class PlanVerifier implements Verifier {
         }
     }
 
-    private static PlanVerdict verdict(Plan plan, List<RowRefusal> refusals, PlacedNodes nodes) {
+    private static PlanVerdict verdict(Plan plan, List<RowRefusal> refusals, AcceptedPlacements nodes) {
         if (refusals.isEmpty()) {
             return new PlanVerdict.Accepted(nodes);
         }

@@ -36,7 +36,7 @@ public final class SessionCommands {
     private static final String NEVER_CLAIMED = "its worker left before it started";
 
     /** Applies other commands in the entry of a session's command. */
-    public interface Steps {
+    public interface NestedCommands {
         CommandOutcome report(Command.Report reports);
 
         CommandOutcome setStatus(Command.SetNodeStatus status);
@@ -44,7 +44,7 @@ public final class SessionCommands {
 
     private SessionCommands() {}
 
-    public static CommandOutcome open(ApplyTx entry, Command.OpenSession command, Steps steps) {
+    public static CommandOutcome open(ApplyTx entry, Command.OpenSession command, NestedCommands nested) {
         String nodeId = command.nodeId();
         NodeRow node = entry.state().node(nodeId);
         String key = WorkerSessions.TABLE.storedKey(nodeId);
@@ -66,15 +66,15 @@ public final class SessionCommands {
             return entry.refused(RefusalCode.TOO_MANY_NODES_CHANGE, 1, losses.size());
         }
         entry.state().putKeyValue(key, Opaque.of(command.session()), entry.index());
-        CommandOutcome outcome = steps.report(Command.Report.of(nodeId, losses));
+        CommandOutcome outcome = nested.report(Command.Report.of(nodeId, losses));
         if (WorkerSessions.isClosed(entry.state(), nodeId)) {
             entry.state().dropKeyValue(WorkerSessions.CLOSED.storedKey(nodeId), entry.index());
-            return steps.setStatus(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.READY));
+            return nested.setStatus(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.READY));
         }
         return outcome;
     }
 
-    public static CommandOutcome sync(ApplyTx entry, Command.SyncSession command, Steps steps) {
+    public static CommandOutcome sync(ApplyTx entry, Command.SyncSession command, NestedCommands nested) {
         String nodeId = command.reported().nodeId();
         NodeRow node = entry.state().node(nodeId);
         if (node == null || !WorkerSessions.isOpen(entry.state(), nodeId, command.session())) {
@@ -99,12 +99,12 @@ public final class SessionCommands {
             }
         }
         CommandOutcome outcome =
-                steps.report(new Command.Report(List.of(new NodeReport(nodeId, reports)), false, command.fields()));
+                nested.report(new Command.Report(List.of(new NodeReport(nodeId, reports)), false, command.fields()));
         boolean hasLeft = node.status() == NodeStatus.INITIALIZING
                 && WorkerSessions.isClosed(entry.state(), nodeId)
                 && entry.state().liveCountOn(node.ordinal()) == 0
                 && entry.state().shuttingDownOn(node.ordinal()).isEmpty();
-        return hasLeft ? steps.setStatus(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)) : outcome;
+        return hasLeft ? nested.setStatus(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)) : outcome;
     }
 
     /**

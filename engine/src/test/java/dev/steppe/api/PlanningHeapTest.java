@@ -16,8 +16,8 @@ import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.offline.BatchPlanner;
 import dev.steppe.offline.OfflineRegion;
 import dev.steppe.offline.PlanningSize;
+import dev.steppe.search.fleet.EmbedderTerms;
 import dev.steppe.search.fleet.FleetSearch;
-import dev.steppe.search.fleet.OwnTerms;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -68,7 +68,11 @@ final class PlanningHeapTest {
         OfflineRegion region =
                 new OfflineRegion(nodes(10), Set.of(), SchedulerConfig.Algorithm.BINPACK, new TreeMap<>());
         BatchPlanner planner = new BatchPlanner(
-                List.of(), new PluginChecks(List.of()), OwnTerms.NONE, new FleetSearch.Defaults(0, 1), askedBytes::add);
+                List.of(),
+                new PluginChecks(List.of()),
+                EmbedderTerms.NONE,
+                new FleetSearch.Defaults(0, 1),
+                askedBytes::add);
 
         planner.place(region, List.of(job("first", 80, 100), job("second", 50_000, 100)), null);
 

@@ -22,9 +22,9 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.pipeline.DependentRelease;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.OpenResumption;
-import dev.steppe.pipeline.Release;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateSamples;
@@ -68,9 +68,9 @@ final class LargeReleaseTest {
 
         world.apply(new Command.SettleDependencies(List.of()));
 
-        assertTrue(Release.isAnyOpenOf(world.state(), index));
-        assertTrue(Release.isAnyOpenUpTo(world.state(), index));
-        assertFalse(Release.isAnyOpenUpTo(world.state(), index - 1));
+        assertTrue(DependentRelease.isAnyOpenOf(world.state(), index));
+        assertTrue(DependentRelease.isAnyOpenUpTo(world.state(), index));
+        assertFalse(DependentRelease.isAnyOpenUpTo(world.state(), index - 1));
         finish();
         assertEquals(COUNT, count(this::isCanceled));
     }
@@ -181,7 +181,7 @@ final class LargeReleaseTest {
 
         world.apply(new Command.SettleDependencies(List.of()));
 
-        assertNull(Release.first(world.state()));
+        assertNull(DependentRelease.first(world.state()));
     }
 
     @Test
@@ -255,7 +255,7 @@ final class LargeReleaseTest {
     @Test
     void dropsRowsOfUnfinishedWorkThatCannotBeRead() {
         world.write(
-                Write.put(Release.TABLE.storedKey("x"), Opaque.of("?"), 0),
+                Write.put(DependentRelease.TABLE.storedKey("x"), Opaque.of("?"), 0),
                 Write.put(OpenResumption.TABLE.storedKey(""), Opaque.of("?"), 0));
 
         world.apply(new Command.SettleDependencies(List.of()));
@@ -273,7 +273,7 @@ final class LargeReleaseTest {
             assertTrue(
                     journal.keys().size() <= 5 * (ApplyTx.STEPS_MAX + 64),
                     "keys: " + journal.keys().size());
-            if (Release.first(world.state()) == null) {
+            if (DependentRelease.first(world.state()) == null) {
                 return entryCount;
             }
             assertTrue(entryCount < 20, "the release does not end");

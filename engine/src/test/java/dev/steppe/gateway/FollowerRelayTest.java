@@ -37,7 +37,7 @@ final class FollowerRelayTest {
     private long nowMs;
     private long nextRequestId = 1;
     private final LeaderRequests requests = new LeaderRequests(
-            new LeaderRequests.Route() {}, new LeaderRequests.Patience(60_000, 60_000, true), () -> nowMs);
+            new LeaderRequests.Route() {}, new LeaderRequests.Timeouts(60_000, 60_000, true), () -> nowMs);
 
     /** Accepts requests with its own id as the index. */
     private final class Server implements LinkListener {

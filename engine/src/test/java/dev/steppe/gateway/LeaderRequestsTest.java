@@ -45,7 +45,7 @@ final class LeaderRequestsTest {
                     return true;
                 }
             },
-            new LeaderRequests.Patience(100, 1_000, false),
+            new LeaderRequests.Timeouts(100, 1_000, false),
             () -> nowMs);
 
     /** Gives the responses that a test has prepared; records the ids of the requests. */

@@ -10,9 +10,9 @@ import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
-import dev.steppe.leader.retention.ComingRoom;
 import dev.steppe.leader.retention.Growth;
 import dev.steppe.leader.retention.Growth.Limit;
+import dev.steppe.leader.retention.ReclaimableSpace;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -175,7 +175,7 @@ final class BudgetAdmissionTest {
         return admission.admit(new Growth(bytes, limitOf(isNewWork)), log.view(), 7, responses::add);
     }
 
-    private final class History implements ComingRoom {
+    private final class History implements ReclaimableSpace {
         @Override
         public long endedBytes() {
             return endedBytes;

@@ -22,10 +22,10 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.pipeline.DependentRelease;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.OpenResumption;
 import dev.steppe.pipeline.Pipeline;
-import dev.steppe.pipeline.Release;
 import dev.steppe.pipeline.ResumptionPart;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
@@ -215,12 +215,12 @@ final class PipelineRequestsTest {
         JobKey last = submitChain();
         Server former = leader;
         leader.propose(new Command.StopJob(STEP));
-        cluster.until(() -> Release.first(former.view()) != null);
+        cluster.until(() -> DependentRelease.first(former.view()) != null);
 
         elect(former);
 
         cluster.until(() -> leader.view().job(last).stopped() && !former.responses.isEmpty());
-        assertNull(Release.first(leader.view()));
+        assertNull(DependentRelease.first(leader.view()));
         assertInstanceOf(Accepted.class, former.responses.get(0));
     }
 

@@ -70,8 +70,8 @@ final class RecordedMembers implements MemberLinks {
     }
 
     @Override
-    public LeaderRequests.Patience timeout() {
-        return new LeaderRequests.Patience(5_000, 10_000, false);
+    public LeaderRequests.Timeouts timeout() {
+        return new LeaderRequests.Timeouts(5_000, 10_000, false);
     }
 
     @Override

@@ -94,8 +94,8 @@ final class SteppedCluster implements AutoCloseable {
             leader = wired.leader();
             leader.connect(new MemberLinks() {
                 @Override
-                public LeaderRequests.Patience timeout() {
-                    return new LeaderRequests.Patience(10_000, 30_000, false);
+                public LeaderRequests.Timeouts timeout() {
+                    return new LeaderRequests.Timeouts(10_000, 30_000, false);
                 }
 
                 @Override

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.steppe.command.Command;
 import dev.steppe.command.DecisionFields;
 import dev.steppe.command.DecisionFields.LostParts;
-import dev.steppe.fsm.SparingRegistration;
+import dev.steppe.fsm.Level3EvictionGuard;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
@@ -183,9 +183,9 @@ final class MissingPartsTest {
         world = EngineWorld.atLevel0();
         world.apply(new Command.RaiseLevel(3));
         fill(WHOLE);
-        world.nodes(SparingRegistration.of(part.missed(), world.view(), 3));
+        world.nodes(Level3EvictionGuard.of(part.missed(), world.view(), 3));
         assertLive(1, 1);
-        world.nodes(SparingRegistration.of(part.lost("r"), world.view(), 3));
+        world.nodes(Level3EvictionGuard.of(part.lost("r"), world.view(), 3));
         assertLive(1, 0);
     }
 
@@ -196,11 +196,11 @@ final class MissingPartsTest {
         world.apply(new Command.RaiseLevel(3));
         fill(ofOldClient(node(SIZE, List.of(0, 1), gpu("0", true), gpu("1", true))));
         for (Node node : List.of(ofOldClient(part.without()), part.lost("r"), part.lost("r"))) {
-            world.nodes(SparingRegistration.of(node, world.view(), 3));
+            world.nodes(Level3EvictionGuard.of(node, world.view(), 3));
             assertLive(1, 1);
         }
         world.apply(new Command.RaiseLevel(4));
-        assertEquals(part.lost("r"), SparingRegistration.of(part.lost("r"), world.view(), 4));
+        assertEquals(part.lost("r"), Level3EvictionGuard.of(part.lost("r"), world.view(), 4));
         world.nodes(part.lost("r"));
         assertLive(1, 1);
     }

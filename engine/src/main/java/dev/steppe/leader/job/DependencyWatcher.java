@@ -6,10 +6,10 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.pipeline.DependentRelease;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.OpenResumption;
 import dev.steppe.pipeline.ProgressReader;
-import dev.steppe.pipeline.Release;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
@@ -94,7 +94,7 @@ public final class DependencyWatcher {
 
     /** Each part changes the row of the resumption, or else that of the oldest release. The next part is then due. */
     private void readUnfinished(StateView view) {
-        KeyValue release = view.follows(ApplyRule.ENTRIES_ARE_BOUNDED) ? Release.first(view) : null;
+        KeyValue release = view.follows(ApplyRule.ENTRIES_ARE_BOUNDED) ? DependentRelease.first(view) : null;
         KeyValue resumption =
                 view.follows(ApplyRule.ENTRIES_ARE_BOUNDED) ? OpenResumption.TABLE.stored(view, "") : null;
         KeyValue row = resumption == null ? release : resumption;

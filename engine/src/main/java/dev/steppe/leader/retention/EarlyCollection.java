@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A state that is found full has not grown under this budget: it comes from an upgrade, a smaller heap or a restore.
  * Its rows keep their retention, so that the operator can choose between a larger heap and deleting them.
  */
-final class EarlyCollection implements ComingRoom {
+final class EarlyCollection implements ReclaimableSpace {
     /** The minimum age of a collected row: a client that has submitted a job is about to read its evaluation. */
     static final long AGE_MIN_MS = 2_000;
     /** The delay between a purge and its pass. By then the tasks of the purged job have mostly ended. */

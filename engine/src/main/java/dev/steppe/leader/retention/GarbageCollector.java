@@ -202,8 +202,8 @@ public final class GarbageCollector {
     }
 
     /** The room that early passes are about to free. */
-    public ComingRoom comingRoom() {
-        return retention.intervalMs() == 0 ? ComingRoom.NONE : early;
+    public ReclaimableSpace reclaimableSpace() {
+        return retention.intervalMs() == 0 ? ReclaimableSpace.NONE : early;
     }
 
     /** The outcome of a command of this leadership; null if it was lost. The next pass finds its rows again. */

@@ -126,7 +126,7 @@ final class ConditionRules {
     }
 
     private void condition(FieldPath at, Constraint constraint, Subject subject) {
-        ImpossibleConditions.Breach violation = conditions.ofCondition(constraint, subject);
+        ImpossibleConditions.Violation violation = conditions.ofCondition(constraint, subject);
         if (violation != null) {
             problems.add(at.field(violation.member()), violation.sentence());
         }

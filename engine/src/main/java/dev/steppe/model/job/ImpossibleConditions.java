@@ -13,7 +13,7 @@ public interface ImpossibleConditions {
     /** Finds nothing. */
     ImpossibleConditions NONE = new ImpossibleConditions() {
         @Override
-        public @Nullable Breach ofCondition(Constraint condition, Subject subject) {
+        public @Nullable Violation ofCondition(Constraint condition, Subject subject) {
             return null;
         }
 
@@ -37,11 +37,11 @@ public interface ImpossibleConditions {
      * @param member the field of the condition that is wrong
      * @param sentence the rest of a message that begins with the field
      */
-    record Breach(String member, String sentence) {}
+    record Violation(String member, String sentence) {}
 
     /** Why no node or device could satisfy the condition; null if one could. */
     @Nullable
-    Breach ofCondition(Constraint condition, Subject subject);
+    Violation ofCondition(Constraint condition, Subject subject);
 
     /** Why the target has no value on any node; empty if it may have one. */
     String ofTarget(String target);

@@ -5,8 +5,8 @@ import dev.steppe.model.condition.Affinity;
 import dev.steppe.planner.FeasibleNodeReader;
 import dev.steppe.search.PairCache;
 import dev.steppe.search.Problem;
-import dev.steppe.search.fleet.Roster.Cohort;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Cohort;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import dev.steppe.search.spi.PlacementCost;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,14 +30,14 @@ final class AffinityCost implements PlacementCost {
     private final PairCache scores;
     private final boolean isEmpty;
 
-    /** The cost for this roster; {@code guard} is the further weight of a loss since the start. */
-    AffinityCost(Roster roster, double weight, double guard, boolean countsWanted) {
+    /** The cost for these allocations; {@code guard} is the further weight of a loss since the start. */
+    AffinityCost(SearchAllocations allocations, double weight, double guard, boolean countsWanted) {
         this.weight = weight;
         this.guard = guard;
-        lists = new int[roster.entries.size()];
+        lists = new int[allocations.entries.size()];
         Arrays.fill(lists, NONE);
         Map<List<Affinity>, Integer> numbers = new LinkedHashMap<>();
-        for (Cohort cohort : roster.cohorts) {
+        for (Cohort cohort : allocations.cohorts) {
             List<Affinity> all = cohort.hasVariable() ? affinitiesOf(cohort) : List.of();
             for (Entry entry : all.isEmpty() ? List.<Entry>of() : cohort.members) {
                 if (entry.isVariable() && (countsWanted || !entry.isWanted())) {
@@ -47,20 +47,20 @@ final class AffinityCost implements PlacementCost {
         }
         isEmpty = numbers.isEmpty() || (weight == 0 && guard == 0);
         List<List<Affinity>> byNumber = List.copyOf(numbers.keySet());
-        FeasibleNodeReader reader = new FeasibleNodeReader(ConditionParser.in(roster.view::follows));
-        scores = new PairCache(byNumber.size(), roster.view.nodeCount(), (list, node) -> {
+        FeasibleNodeReader reader = new FeasibleNodeReader(ConditionParser.in(allocations.view::follows));
+        scores = new PairCache(byNumber.size(), allocations.view.nodeCount(), (list, node) -> {
             long met = 0;
             long all = 0;
             for (Affinity affinity : byNumber.get(list)) {
                 all += Math.abs(affinity.weight());
                 met += reader.condition(affinity.condition())
-                                .test(roster.view.nodeAt(node).node())
+                                .test(allocations.view.nodeAt(node).node())
                         ? affinity.weight()
                         : 0;
             }
             return (int) (MILLION * met / Math.max(1, all));
         });
-        scoresAtStart = roster.entries.stream()
+        scoresAtStart = allocations.entries.stream()
                 .mapToInt(entry -> scoreOf(entry.item, entry.start))
                 .toArray();
     }

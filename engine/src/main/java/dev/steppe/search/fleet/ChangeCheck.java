@@ -4,7 +4,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.search.Search;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import dev.steppe.search.spi.ArrangementRule;
 import java.util.ArrayList;
 import java.util.Arrays;

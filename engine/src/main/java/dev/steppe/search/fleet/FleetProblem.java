@@ -9,7 +9,7 @@ import dev.steppe.planner.PlacementTrial;
 import dev.steppe.search.Problem;
 import dev.steppe.search.fleet.FleetSearch.Mode;
 import dev.steppe.search.fleet.FleetSearch.Request;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ final class FleetProblem {
 
     static final String BROKEN = "allocations that break a rule";
 
-    final Roster roster;
+    final SearchAllocations allocations;
     final Scope scope;
     final FailingNodes failing;
     final Measures measures;
@@ -52,8 +52,8 @@ final class FleetProblem {
         this.request = request;
         this.trial = trial;
         goal = request.goal();
-        roster = new Roster(request.view(), request.wanted(), request.awaited());
-        scope = new Scope(roster, request);
+        allocations = new SearchAllocations(request.view(), request.wanted(), request.awaited());
+        scope = new Scope(allocations, request);
         failing = new FailingNodes(request.view(), node -> request.execution() != null && scope.isReady(node));
         if (request.mode().places()) {
             scope.pinAll();
@@ -63,16 +63,16 @@ final class FleetProblem {
                             ? null
                             : request.wanted().get(0).work().version().key());
         }
-        OwnTerms own = request.own();
+        EmbedderTerms own = request.own();
         List<String> asked = Stream.concat(
                         goal.balances().keySet().stream(),
                         goal.overloads().stream().map(GoalTerms.Overload::measure))
                 .toList();
-        measures = new Measures(roster, own.hasCosts() || !own.rules().isEmpty() ? null : asked, own.transients());
-        eligibility = new NodeEligibility(roster, trial, failing);
-        kinds = roster.entries.stream().mapToInt(eligibility::kindOf).toArray();
+        measures = new Measures(allocations, own.hasCosts() || !own.rules().isEmpty() ? null : asked, own.transients());
+        eligibility = new NodeEligibility(allocations, trial, failing);
+        kinds = allocations.entries.stream().mapToInt(eligibility::kindOf).toArray();
         problem = new Problem(measures.capacities, kinds.length, eligibility);
-        siblings = new SiblingTerms(roster, scope, goal, problem);
+        siblings = new SiblingTerms(allocations, scope, goal, problem);
         for (int node = 0; node < request.view().nodeCount(); node++) {
             if (scope.isReady(node) && !request.isClaimed().test(node) && !failing.isClosed(node)) {
                 problem.open(node);
@@ -81,23 +81,23 @@ final class FleetProblem {
         addItems();
         addTerms();
         own.addTo(problem, measures);
-        NodeReplay.addTo(problem, roster, eligibility, request.checks());
+        NodeReplay.addTo(problem, allocations, eligibility, request.checks());
         if (request.mode() == Mode.MOVES) {
             problem.moveInOrder();
         }
     }
 
     private void addItems() {
-        double meanSize = roster.entries.stream()
+        double meanSize = allocations.entries.stream()
                 .mapToLong(FleetProblem::sizeOf)
                 .average()
                 .orElse(0);
         int bundle = 0;
-        for (Entry entry : roster.entries) {
+        for (Entry entry : allocations.entries) {
             int item = entry.item;
             problem.describe(item, kinds[item], measures.needs[item], measures.needsAtHome[item], entry.home);
             if (entry.isWanted()) {
-                Entry first = roster.entries.get(bundle);
+                Entry first = allocations.entries.get(bundle);
                 boolean joins = first.isWanted()
                         && entry.cohort.job().allAtOnce()
                         && first.slot.job().equals(entry.slot.job());
@@ -126,7 +126,7 @@ final class FleetProblem {
     }
 
     private void addTerms() {
-        figures.addAll(new LoadTerms(roster, scope, measures, goal).addTo(problem));
+        figures.addAll(new LoadTerms(allocations, scope, measures, goal).addTo(problem));
         double[] prices = goal.nodeCost() == 0 ? new double[0] : addPrices();
         double priceMin = Arrays.stream(prices).min().orElse(0);
         double priceMax = Arrays.stream(prices).max().orElse(0);
@@ -135,15 +135,15 @@ final class FleetProblem {
             markMisplaced();
             problem.repairRules();
         }
-        figures.add(
-                new Figure("overfull nodes", nodeOf -> "" + overfullCount(nodeOf), overfullCount(roster.starts()) > 0));
+        figures.add(new Figure(
+                "overfull nodes", nodeOf -> "" + overfullCount(nodeOf), overfullCount(allocations.starts()) > 0));
         double guard = goal.preserves() ? Math.max(GUARD, GUARD_IN_PRICES * priceMax) : 0;
         boolean places = request.mode().places();
         siblings.addCosts(guard, priceMin, request.mode() != Mode.PACKING, places);
         figures.addAll(siblings.figures());
-        figures.addAll(new AffinityCost(roster, goal.affinities(), guard, places).addTo(problem));
+        figures.addAll(new AffinityCost(allocations, goal.affinities(), guard, places).addTo(problem));
         if (!request.scorers().isEmpty()) {
-            problem.addPlacementCost(new ScorerCost(roster, request.scorers(), trial));
+            problem.addPlacementCost(new ScorerCost(allocations, request.scorers(), trial));
         }
         if (!request.awaited().isEmpty()) {
             addWaits();
@@ -151,11 +151,12 @@ final class FleetProblem {
     }
 
     private void addWaits() {
-        List<NodeAmounts> free = roster.nodes()
-                .mapToObj(node -> NodeAmounts.freeOn(node, roster.view))
+        List<NodeAmounts> free = allocations
+                .nodes()
+                .mapToObj(node -> NodeAmounts.freeOn(node, allocations.view))
                 .toList();
         problem.addPlacementCost((item, node) -> {
-            Entry entry = roster.entries.get(item);
+            Entry entry = allocations.entries.get(item);
             return entry.isWanted() || node == entry.home || free.get(node).covers(entry.amounts) ? 0 : WAIT_COST;
         });
     }
@@ -163,15 +164,16 @@ final class FleetProblem {
     /** Returns the costs of the nodes that are not free. A node with work that stays is paid for anyway. */
     private double[] addPrices() {
         if (!goal.price().isEmpty()) {
-            SiblingTerms.checkAttribute(goal.price(), roster);
+            SiblingTerms.checkAttribute(goal.price(), allocations);
         }
-        double[] prices = roster.nodes()
+        double[] prices = allocations
+                .nodes()
                 .mapToDouble(node -> scope.has(node) ? priceOf(node) : 0)
                 .toArray();
-        BitSet paid = nodesInUse(roster.entries.stream()
+        BitSet paid = nodesInUse(allocations.entries.stream()
                 .mapToInt(entry -> entry.isVariable() ? Problem.NO_NODE : entry.home)
                 .toArray());
-        for (int node = 0; node < roster.view.nodeCount(); node++) {
+        for (int node = 0; node < allocations.view.nodeCount(); node++) {
             problem.price(node, paid.get(node) ? 0 : goal.nodeCost() * prices[node]);
         }
         figures.add(new Figure("nodes in use", nodeOf -> "" + nodesInUse(nodeOf).cardinality(), true));
@@ -203,7 +205,7 @@ final class FleetProblem {
 
     private BitSet nodesInUse(int[] nodeOf) {
         BitSet used = new BitSet();
-        for (Entry entry : roster.entries) {
+        for (Entry entry : allocations.entries) {
             int node = nodeOf[entry.item];
             if (node != Problem.NO_NODE && scope.has(node) && !entry.cohort.isOnEveryNode()) {
                 used.set(node);
@@ -218,8 +220,8 @@ final class FleetProblem {
      */
     private void markMisplaced() {
         boolean seesNeighbours = request.checks().seeNeighbours();
-        for (int item = roster.entries.size() - 1; item >= 0; item--) {
-            Entry entry = roster.entries.get(item);
+        for (int item = allocations.entries.size() - 1; item >= 0; item--) {
+            Entry entry = allocations.entries.get(item);
             if (entry.isWanted() || !scope.has(entry) || !isCurrent(entry)) {
                 continue;
             }
@@ -233,7 +235,7 @@ final class FleetProblem {
                 trial.stop(entry.live());
             }
         }
-        trial.reset(roster.view);
+        trial.reset(allocations.view);
         figures.add(new Figure(BROKEN, nodeOf -> "" + brokenCount(nodeOf), true));
     }
 
@@ -244,7 +246,7 @@ final class FleetProblem {
     }
 
     private boolean isLeaving(int node) {
-        return roster.view.nodeAt(node).eligibility() == NodeRow.Eligibility.DRAINING;
+        return allocations.view.nodeAt(node).eligibility() == NodeRow.Eligibility.DRAINING;
     }
 
     /** The rule that a live allocation breaks at home, in the present state of the trial; null if there is none. */
@@ -261,7 +263,7 @@ final class FleetProblem {
     int brokenCount(int[] nodeOf) {
         int[] others = nodeOf.clone();
         int count = 0;
-        for (Entry entry : roster.entries) {
+        for (Entry entry : allocations.entries) {
             if (entry.isMisplaced && nodeOf[entry.item] == entry.home) {
                 others[entry.item] = Problem.NO_NODE;
                 count++;
@@ -272,7 +274,8 @@ final class FleetProblem {
 
     long overfullCount(int[] nodeOf) {
         long[][] loads = measures.loads(item -> nodeOf[item]);
-        return roster.nodes()
+        return allocations
+                .nodes()
                 .filter(node -> scope.isReady(node) && measures.exceedsCapacity(node, loads[node]))
                 .count();
     }

@@ -10,7 +10,7 @@ import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rank.Scorer;
 import dev.steppe.search.Search;
 import dev.steppe.search.fleet.ChangeCheck.Accepted;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import dev.steppe.state.StateView;
 import java.util.Arrays;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class FleetSearch {
             List<Wanted> wanted,
             PluginChecks checks,
             List<Scorer> scorers,
-            OwnTerms own,
+            EmbedderTerms own,
             IntPredicate isClaimed,
             @Nullable Execution execution) {
         /** The live allocations that count as gone. */
@@ -119,7 +119,7 @@ public final class FleetSearch {
         ChangeCheck check = new ChangeCheck(trial, search, request.own.newRules(fleet.measures));
         check.run(
                 Arrays.stream(search.changes())
-                        .mapToObj(fleet.roster.entries::get)
+                        .mapToObj(fleet.allocations.entries::get)
                         .filter(Entry::isVariable)
                         .toList(),
                 request.mode == Mode.MOVES);

@@ -37,11 +37,11 @@ final class LoadTerms {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Balance(int measure, double[] shares, double[] factors, double[] tolerated) {}
 
-    LoadTerms(Roster roster, Scope scope, Measures measures, GoalTerms goal) {
+    LoadTerms(SearchAllocations allocations, Scope scope, Measures measures, GoalTerms goal) {
         this.measures = measures;
         this.goal = goal;
-        nodes = roster.nodes().filter(scope::isReady).toArray();
-        loads = measures.loads(item -> roster.entries.get(item).start);
+        nodes = allocations.nodes().filter(scope::isReady).toArray();
+        loads = measures.loads(item -> allocations.entries.get(item).start);
     }
 
     /** Adds the terms to the problem, and returns their figures. */

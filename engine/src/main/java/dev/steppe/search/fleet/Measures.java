@@ -7,7 +7,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.search.Problem;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import dev.steppe.search.spi.Inventory;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The needs and capacities of a {@link Roster} as vectors. The scarcest dimension comes first, so that a test for room
- * fails early. Immutable.
+ * The needs and capacities of a {@link SearchAllocations} as vectors. The scarcest dimension comes first, so that a
+ * test for room fails early. Immutable.
  *
  * <p>An amount that stays taken on the source of a move has a second dimension: its capacity is what is free at the
  * start, and only visitors need it.
@@ -37,21 +37,22 @@ final class Measures implements Inventory {
 
     final long[][] needsAtHome;
 
-    private final Roster roster;
+    private final SearchAllocations allocations;
     private final List<String> names;
     private final List<String> transients;
 
-    /** The vectors of the roster; {@code asked} are the measures that terms will read, or null for any. */
-    Measures(Roster roster, @Nullable Collection<String> asked, List<String> transients) {
-        this.roster = roster;
+    /** The vectors of the allocations; {@code asked} are the measures that terms will read, or null for any. */
+    Measures(SearchAllocations allocations, @Nullable Collection<String> asked, List<String> transients) {
+        this.allocations = allocations;
         this.transients = transients;
-        List<NodeAmounts> supplies = roster.nodes()
+        List<NodeAmounts> supplies = allocations
+                .nodes()
                 .mapToObj(node -> NodeAmounts.capacityOf(node(node)))
                 .toList();
         names = namesOf(supplies, asked);
         int count = transients.size() + names.size();
         int[] copied = transients.stream().mapToInt(this::measure).toArray();
-        needs = new long[roster.entries.size()][];
+        needs = new long[allocations.entries.size()][];
         needsAtHome = new long[needs.length][];
         readNeeds(copied);
         capacities = new long[supplies.size()][count];
@@ -59,7 +60,7 @@ final class Measures implements Inventory {
             int slotsMax = node(node).equipment().allocationsMax();
             fill(capacities[node], supplies.get(node), slotsMax == 0 ? Integer.MAX_VALUE : slotsMax);
         }
-        long[][] loads = copied.length == 0 ? new long[0][] : loads(item -> roster.entries.get(item).home);
+        long[][] loads = copied.length == 0 ? new long[0][] : loads(item -> allocations.entries.get(item).home);
         for (int node = 0; node < loads.length; node++) {
             for (int i = 0; i < copied.length; i++) {
                 capacities[node][i] = Math.max(0, capacities[node][copied[i]] - loads[node][copied[i]]);
@@ -68,7 +69,7 @@ final class Measures implements Inventory {
     }
 
     private List<String> namesOf(List<NodeAmounts> supplies, @Nullable Collection<String> asked) {
-        List<NodeAmounts> demands = roster.cohorts.stream()
+        List<NodeAmounts> demands = allocations.cohorts.stream()
                 .flatMap(cohort -> cohort.members.stream()
                         .filter(Entry::isVariable)
                         .limit(1)
@@ -103,12 +104,13 @@ final class Measures implements Inventory {
     }
 
     private void readNeeds(int[] copied) {
-        long coreMhz = roster.nodes()
+        long coreMhz = allocations
+                .nodes()
                 .map(node -> node(node).equipment().cores().coreMhz())
                 .filter(mhz -> mhz > 0)
                 .min()
                 .orElse(0);
-        for (Roster.Cohort cohort : roster.cohorts) {
+        for (SearchAllocations.Cohort cohort : allocations.cohorts) {
             Entry before = null;
             for (Entry entry : cohort.members) {
                 if (before != null && before.isWanted() == entry.isWanted() && before.amounts.equals(entry.amounts)) {
@@ -179,35 +181,35 @@ final class Measures implements Inventory {
 
     @Override
     public int nodeCount() {
-        return roster.view.nodeCount();
+        return allocations.view.nodeCount();
     }
 
     @Override
     public Node node(int node) {
-        return roster.view.nodeAt(node).node();
+        return allocations.view.nodeAt(node).node();
     }
 
     @Override
     public int allocationCount() {
-        return roster.entries.size();
+        return allocations.entries.size();
     }
 
     @Override
     public Allocation.Slot slot(int allocation) {
-        return roster.entries.get(allocation).slot;
+        return allocations.entries.get(allocation).slot;
     }
 
     @Override
     public Job job(int allocation) {
-        Entry entry = roster.entries.get(allocation);
+        Entry entry = allocations.entries.get(allocation);
         JobVersion version = entry.cohort.sample == null
-                ? roster.view.job(entry.slot.job())
+                ? allocations.view.job(entry.slot.job())
                 : entry.cohort.work().version();
         return Objects.requireNonNull(version).spec();
     }
 
     @Override
     public int origin(int allocation) {
-        return roster.entries.get(allocation).home;
+        return allocations.entries.get(allocation).home;
     }
 }

@@ -15,8 +15,8 @@ import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.GroupRequestCache;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.search.Problem;
-import dev.steppe.search.fleet.Roster.Cohort;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Cohort;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
@@ -49,12 +49,12 @@ final class NodeEligibility implements Problem.Eligibility {
     /** The test of each kind, created on its first use. */
     private final List<@Nullable IntPredicate> tests = new ArrayList<>();
 
-    NodeEligibility(Roster roster, PlacementTrial trial, FailingNodes failing) {
+    NodeEligibility(SearchAllocations allocations, PlacementTrial trial, FailingNodes failing) {
         this.trial = trial;
         this.failing = failing;
-        view = roster.view;
+        view = allocations.view;
         requests = new GroupRequestCache(new FeasibleNodeReader(ConditionParser.in(view::follows)));
-        kindsOfCohorts = new int[roster.cohorts.size()];
+        kindsOfCohorts = new int[allocations.cohorts.size()];
     }
 
     /** The allocation's kind; 0 if its group no longer exists, and no node allows that kind. */

@@ -9,7 +9,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.search.Problem;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  * and what the embedder's checks of neighbours answer. Owned by one search.
  */
 final class NodeReplay implements Problem.NodeCheck {
-    private final Roster roster;
+    private final SearchAllocations allocations;
     private final NodeEligibility eligibility;
     private final List<NeighbourCheck> checks;
     private final List<List<Present>> atStart = new ArrayList<>();
 
     private record Present(Entry entry, Held held) {}
 
-    private NodeReplay(Roster roster, NodeEligibility eligibility, List<NeighbourCheck> checks) {
-        this.roster = roster;
+    private NodeReplay(SearchAllocations allocations, NodeEligibility eligibility, List<NeighbourCheck> checks) {
+        this.allocations = allocations;
         this.eligibility = eligibility;
         this.checks = checks;
-        for (int node = 0; node < roster.view.nodeCount(); node++) {
+        for (int node = 0; node < allocations.view.nodeCount(); node++) {
             atStart.add(new ArrayList<>());
         }
-        for (Entry entry : roster.entries) {
+        for (Entry entry : allocations.entries) {
             if (!entry.isWanted()) {
                 atStart.get(entry.home).add(new Present(entry, entry.live().held()));
             }
@@ -41,12 +41,12 @@ final class NodeReplay implements Problem.NodeCheck {
     }
 
     /** Makes a replay the check of the items that need it. */
-    static void addTo(Problem problem, Roster roster, NodeEligibility eligibility, PluginChecks all) {
+    static void addTo(Problem problem, SearchAllocations allocations, NodeEligibility eligibility, PluginChecks all) {
         List<NeighbourCheck> checks = PluginChecks.ofNeighbours(all.all());
         NodeReplay replay = null;
-        for (Entry entry : roster.entries) {
+        for (Entry entry : allocations.entries) {
             if (entry.isVariable() && (!checks.isEmpty() || entry.amounts.hasInstances())) {
-                replay = replay == null ? new NodeReplay(roster, eligibility, checks) : replay;
+                replay = replay == null ? new NodeReplay(allocations, eligibility, checks) : replay;
                 problem.check(entry.item, replay);
             }
         }
@@ -54,10 +54,10 @@ final class NodeReplay implements Problem.NodeCheck {
 
     @Override
     public boolean admits(int ordinal, int[] items, int count) {
-        Node node = roster.view.nodeAt(ordinal).node();
+        Node node = allocations.view.nodeAt(ordinal).node();
         List<Present> present = new ArrayList<>(atStart.get(ordinal));
         for (int i = 0; i < count; i++) {
-            Entry entry = roster.entries.get(items[i]);
+            Entry entry = allocations.entries.get(items[i]);
             if (entry.home == ordinal) {
                 present.removeIf(each -> each.entry.item == entry.item);
                 continue;

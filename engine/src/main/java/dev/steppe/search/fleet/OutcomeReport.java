@@ -6,7 +6,7 @@ import dev.steppe.model.placement.MoveObstacle;
 import dev.steppe.model.placement.MoveObstacle.Kind;
 import dev.steppe.search.Hindrance;
 import dev.steppe.search.Search;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -32,13 +32,13 @@ final class OutcomeReport {
         this.fleet = fleet;
         this.search = search;
         this.goal = goal;
-        entries = fleet.roster.entries;
+        entries = fleet.allocations.entries;
         after = IntStream.range(0, entries.size()).map(search::nodeOf).toArray();
     }
 
     /** The outcome, given the numbers of violations of the embedder's rules. */
     FleetSearch.Outcome of(long violationsBefore, long violationsAfter) {
-        int[] before = fleet.roster.starts();
+        int[] before = fleet.allocations.starts();
         List<String> figures = new ArrayList<>();
         for (Figure figure : fleet.figures) {
             String text = figure.describe(before, after);

@@ -10,26 +10,26 @@ import dev.steppe.model.reason.CodedReason;
 import dev.steppe.move.Disruption;
 import dev.steppe.search.fleet.FleetSearch.Execution;
 import dev.steppe.search.fleet.FleetSearch.Request;
-import dev.steppe.search.fleet.Roster.Cohort;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Cohort;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /** Which nodes and allocations a goal concerns, and which of these allocations may move. Immutable. */
 final class Scope {
-    private final Roster roster;
+    private final SearchAllocations allocations;
     private final GoalTerms goal;
     private final @Nullable Execution execution;
     private final BitSet inPool = new BitSet();
     private final BitSet ready = new BitSet();
 
     /** Throws IllegalArgumentException if the goal's pool or namespace is unknown. */
-    Scope(Roster roster, Request request) {
-        this.roster = roster;
+    Scope(SearchAllocations allocations, Request request) {
+        this.allocations = allocations;
         goal = request.goal();
         execution = request.execution();
-        StateView view = roster.view;
+        StateView view = allocations.view;
         boolean isWhole = goal.pool().isEmpty() || goal.pool().equals(Job.ALL_POOL);
         for (int node = 0; node < view.nodeCount(); node++) {
             NodeRow row = view.nodeAt(node);
@@ -39,7 +39,7 @@ final class Scope {
         if (!isWhole && inPool.isEmpty()) {
             throw new IllegalArgumentException("no node is in the pool \"" + goal.pool() + "\"; correct its name");
         } else if (!goal.namespace().isEmpty()
-                && roster.entries.stream().noneMatch(entry -> isInNamespace(entry.slot))
+                && allocations.entries.stream().noneMatch(entry -> isInNamespace(entry.slot))
                 && request.awaited().stream().noneMatch(row -> isInNamespace(row.slot()))) {
             throw new IllegalArgumentException(
                     "nothing runs in the namespace \"" + goal.namespace() + "\"; correct its name");
@@ -66,12 +66,12 @@ final class Scope {
 
     /** No live allocation moves. */
     void pinAll() {
-        roster.entries.forEach(entry -> entry.pin = entry.isWanted() ? null : Pin.UNCONCERNED);
+        allocations.entries.forEach(entry -> entry.pin = entry.isWanted() ? null : Pin.UNCONCERNED);
     }
 
     /** Pins the live allocations that must stay; {@code waiting} is the job that needs room. */
     void pin(@Nullable JobKey waiting) {
-        for (Cohort cohort : roster.cohorts) {
+        for (Cohort cohort : allocations.cohorts) {
             Pin ofGroup = cohort.sample == null
                     ? Pin.because("it is about to be stopped")
                     : cohort.work().version().key().equals(waiting)
@@ -99,7 +99,7 @@ final class Scope {
     }
 
     private @Nullable Pin pinOf(Entry entry) {
-        StateView view = roster.view;
+        StateView view = allocations.view;
         if (!isReady(entry.home) && !goal.repairs() && goal.nodeCost() == 0) {
             return Pin.UNCONCERNED;
         } else if (!isReady(entry.home) && view.nodeAt(entry.home).status() != NodeStatus.READY) {

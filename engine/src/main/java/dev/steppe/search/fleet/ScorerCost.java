@@ -7,7 +7,7 @@ import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Wish;
 import dev.steppe.search.PairCache;
 import dev.steppe.search.Problem;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import dev.steppe.search.spi.PlacementCost;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.List;
@@ -25,16 +25,16 @@ final class ScorerCost implements PlacementCost {
     private final List<Entry> entries;
     private final PairCache scores;
 
-    ScorerCost(Roster roster, List<Scorer> scorers, PlacementTrial trial) {
-        entries = roster.entries;
-        List<Wish> wishes = roster.cohorts.stream()
+    ScorerCost(SearchAllocations allocations, List<Scorer> scorers, PlacementTrial trial) {
+        entries = allocations.entries;
+        List<Wish> wishes = allocations.cohorts.stream()
                 .map(cohort -> cohort.hasVariable() ? trial.wishOf(cohort.work()) : null)
                 .toList();
-        ProposedState before = new ProposedState(roster.view);
-        scores = new PairCache(wishes.size(), roster.view.nodeCount(), (cohort, node) -> {
+        ProposedState before = new ProposedState(allocations.view);
+        scores = new PairCache(wishes.size(), allocations.view.nodeCount(), (cohort, node) -> {
             long sum = 0;
             for (Scorer scorer : scorers) {
-                sum += scoreOf(scorer, wishes.get(cohort), roster.view.nodeAt(node), before);
+                sum += scoreOf(scorer, wishes.get(cohort), allocations.view.nodeAt(node), before);
             }
             return (int) (sum / scorers.size());
         });

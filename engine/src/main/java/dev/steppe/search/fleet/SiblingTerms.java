@@ -11,8 +11,8 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.search.Problem;
 import dev.steppe.search.SiblingSet;
-import dev.steppe.search.fleet.Roster.Cohort;
-import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.search.fleet.SearchAllocations.Cohort;
+import dev.steppe.search.fleet.SearchAllocations.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ final class SiblingTerms {
 
     private static final String OTHER_VALUES = "*";
 
-    private final Roster roster;
+    private final SearchAllocations allocations;
     private final Scope scope;
     private final GoalTerms goal;
     private final Problem problem;
@@ -82,8 +82,8 @@ final class SiblingTerms {
         }
     }
 
-    SiblingTerms(Roster roster, Scope scope, GoalTerms goal, Problem problem) {
-        this.roster = roster;
+    SiblingTerms(SearchAllocations allocations, Scope scope, GoalTerms goal, Problem problem) {
+        this.allocations = allocations;
         this.scope = scope;
         this.goal = goal;
         this.problem = problem;
@@ -91,7 +91,7 @@ final class SiblingTerms {
 
     /** Adds the distinct constraints and the static ports. */
     void addLimits() {
-        for (List<Cohort> job : roster.jobs()) {
+        for (List<Cohort> job : allocations.jobs()) {
             List<Cohort> known = job.stream()
                     .filter(cohort -> cohort.sample != null && !cohort.isOnEveryNode())
                     .toList();
@@ -120,7 +120,7 @@ final class SiblingTerms {
 
     private void addLimit(List<Entry> members, Values by, int limit) {
         if (members.size() > limit) {
-            int[] items = Roster.itemsOf(members);
+            int[] items = SearchAllocations.itemsOf(members);
             boolean isRepaired =
                     goal.repairs() && members.stream().anyMatch(entry -> !entry.isWanted() && scope.has(entry));
             problem.addSet(SiblingSet.limited(items, by.ofNode, limit, isRepaired));
@@ -136,7 +136,7 @@ final class SiblingTerms {
      */
     private void addPorts() {
         Map<Integer, List<Entry>> holders = new TreeMap<>();
-        for (Cohort cohort : roster.cohorts) {
+        for (Cohort cohort : allocations.cohorts) {
             List<NetworkAsk.Port> ports = cohort.sample == null
                     ? List.of()
                     : cohort.group().needs().network().ports();
@@ -150,7 +150,7 @@ final class SiblingTerms {
                 }
             }
         }
-        for (Entry entry : holders.isEmpty() ? List.<Entry>of() : roster.entries) {
+        for (Entry entry : holders.isEmpty() ? List.<Entry>of() : allocations.entries) {
             if (!entry.isVariable()) {
                 for (int number : entry.live().held().ports().stream()
                         .map(Held.Port::number)
@@ -165,7 +165,7 @@ final class SiblingTerms {
         }
         for (List<Entry> members : holders.values()) {
             if (members.size() > 1) {
-                problem.addSet(SiblingSet.limited(Roster.itemsOf(members), null, 1, false));
+                problem.addSet(SiblingSet.limited(SearchAllocations.itemsOf(members), null, 1, false));
             }
         }
     }
@@ -180,16 +180,16 @@ final class SiblingTerms {
      */
     void addCosts(double guard, double priceMin, boolean guardsDistance, boolean countsWanted) {
         SortedMap<String, Double> apart = new TreeMap<>(goal.apart());
-        apart.keySet().forEach(attribute -> checkAttribute(attribute, roster));
+        apart.keySet().forEach(attribute -> checkAttribute(attribute, allocations));
         if (guard > 0 && guardsDistance) {
             apart.putIfAbsent(RebalanceGoal.NODE, 0.0);
         }
-        for (Cohort cohort : roster.cohorts) {
+        for (Cohort cohort : allocations.cohorts) {
             List<Entry> members = cohort.members.stream()
                     .filter(entry -> countsWanted || !entry.isWanted())
                     .toList();
             if (members.stream().anyMatch(Entry::isVariable)) {
-                int[] items = Roster.itemsOf(members);
+                int[] items = SearchAllocations.itemsOf(members);
                 spreadsOf(cohort)
                         .forEach(spread ->
                                 addSpread(spread, items, cohort.group().count(), guard));
@@ -197,7 +197,7 @@ final class SiblingTerms {
             }
         }
         if (guard > 0 && guardsDistance) {
-            roster.jobs().forEach(job -> keepSinglesApart(job, guard, priceMin, countsWanted));
+            allocations.jobs().forEach(job -> keepSinglesApart(job, guard, priceMin, countsWanted));
         }
     }
 
@@ -217,7 +217,7 @@ final class SiblingTerms {
         if (members.size() > 1 && members.stream().anyMatch(Entry::isVariable)) {
             SiblingSet.Weights weights = new SiblingSet.Weights(
                     0, costOfCloser(members.size(), priceMin), members.size() >= QUORUM_MIN ? guard : 0);
-            problem.addSet(SiblingSet.spread(Roster.itemsOf(members), null, value -> 0, weights));
+            problem.addSet(SiblingSet.spread(SearchAllocations.itemsOf(members), null, value -> 0, weights));
         }
     }
 
@@ -232,13 +232,15 @@ final class SiblingTerms {
     }
 
     /** Throws IllegalArgumentException unless some node has a value for the attribute. */
-    static void checkAttribute(String attribute, Roster roster) {
+    static void checkAttribute(String attribute, SearchAllocations allocations) {
         NodeTarget target = NodeTarget.of(attribute);
         if (target.isLiteral()
-                || (roster.view.nodeCount() > 0
-                        && roster.nodes()
-                                .allMatch(node ->
-                                        target.valueOn(roster.view.nodeAt(node).node()) == null))) {
+                || (allocations.view.nodeCount() > 0
+                        && allocations
+                                .nodes()
+                                .allMatch(node -> target.valueOn(
+                                                allocations.view.nodeAt(node).node())
+                                        == null))) {
             throw new IllegalArgumentException("no node has the attribute \"" + attribute
                     + "\"; write it as in a constraint, in the form ${meta.KEY}, and check its spelling");
         }
@@ -306,16 +308,17 @@ final class SiblingTerms {
                 List.of(attribute),
                 _ -> attribute.equals(RebalanceGoal.NODE)
                         ? new Values(null, List.of(), (int)
-                                roster.nodes().filter(scope::isReady).count())
+                                allocations.nodes().filter(scope::isReady).count())
                         : read(attribute, UnaryOperator.identity()));
     }
 
     private Values read(String attribute, UnaryOperator<String> grouping) {
         NodeTarget target = NodeTarget.of(attribute);
         Map<String, Integer> numbers = new LinkedHashMap<>();
-        int[] ofNode = roster.nodes()
+        int[] ofNode = allocations
+                .nodes()
                 .map(node -> {
-                    String text = target.valueOn(roster.view.nodeAt(node).node());
+                    String text = target.valueOn(allocations.view.nodeAt(node).node());
                     return text == null
                             ? MISSING
                             : numbers.computeIfAbsent(grouping.apply(text), _ -> numbers.size() + 1);
@@ -323,7 +326,7 @@ final class SiblingTerms {
                 .toArray();
         List<String> texts = new ArrayList<>(List.of(""));
         texts.addAll(numbers.keySet());
-        IntStream ready = roster.nodes().filter(scope::isReady).map(node -> ofNode[node]);
+        IntStream ready = allocations.nodes().filter(scope::isReady).map(node -> ofNode[node]);
         return new Values(ofNode, texts, (int)
                 ready.filter(value -> value != MISSING).distinct().count());
     }

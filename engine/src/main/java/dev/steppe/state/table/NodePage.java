@@ -51,14 +51,14 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     private NamedAmounts @Nullable [] named;
 
     private boolean isNamedShared;
-    private NodeOffers offers;
-    private boolean areOffersShared;
+    private NodeStaticColumns staticColumns;
+    private boolean areStaticColumnsShared;
 
     NodePage(long batch) {
         super(batch);
         free = new int[USAGE_CHUNKS][USAGE_ROWS * AMOUNTS];
         live = new OrdinalRun[USAGE_CHUNKS][USAGE_ROWS];
-        offers = new NodeOffers();
+        staticColumns = new NodeStaticColumns();
         for (OrdinalRun[] chunk : live) {
             Arrays.fill(chunk, OrdinalRun.EMPTY);
         }
@@ -74,10 +74,10 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         shuttingDown = from.shuttingDown == null || shuttingDownCount == 0 ? null : from.shuttingDown.clone();
         withdrawnCount = from.withdrawnCount;
         withdrawn = from.withdrawn == null || withdrawnCount == 0 ? null : from.withdrawn.clone();
-        offers = from.offers;
+        staticColumns = from.staticColumns;
         named = from.named;
         isNamedShared = true;
-        areOffersShared = true;
+        areStaticColumnsShared = true;
     }
 
     @Override
@@ -163,31 +163,31 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
 
     @Override
     public int[] capacityCpuMhz() {
-        return offers.capacityCpuMhz;
+        return staticColumns.capacityCpuMhz;
     }
 
     @Override
     public int[] capacityMemoryMb() {
-        return offers.capacityMemoryMb;
+        return staticColumns.capacityMemoryMb;
     }
 
     @Override
     public int[] capacityDiskMb() {
-        return offers.capacityDiskMb;
+        return staticColumns.capacityDiskMb;
     }
 
     @Override
     public byte[] eligible() {
-        return offers.eligible;
+        return staticColumns.eligible;
     }
 
     @Override
     public int[] nodeClass() {
-        return offers.nodeClass;
+        return staticColumns.nodeClass;
     }
 
     NodeRow row(int place) {
-        NodeRow row = offers.rows[place];
+        NodeRow row = staticColumns.rows[place];
         if (row == null) {
             throw Invariant.broken("no node at this place of its page: place", place);
         }
@@ -196,11 +196,11 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
 
     /** The id of the node, without reading its row. */
     String id(int place) {
-        return Objects.requireNonNull(offers.ids[place]);
+        return Objects.requireNonNull(staticColumns.ids[place]);
     }
 
     long hash(int place) {
-        return offers.hashes[place];
+        return staticColumns.hashes[place];
     }
 
     /** Row numbers of the live allocations, ascending. */
@@ -250,7 +250,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
 
     void put(int place, NodeRow row, int newClass, long hash) {
         Resources capacity = row.node().capacity();
-        NodeOffers own = ownOffers();
+        NodeStaticColumns own = ownStaticColumns();
         setUsage(
                 place,
                 CapacityArithmetic.resize(freeCpuMhz(place), own.capacityCpuMhz[place], capacity.cpuMhz()),
@@ -275,7 +275,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         moveShuttingDown(from.shuttingDown(fromPlace), place);
         setWithdrawn(place, from.withdrawn(fromPlace));
         setAmounts(place, from.amounts(fromPlace), from.freeAmounts(fromPlace));
-        ownOffers().put(place, row, from.offers.nodeClass[fromPlace], hash);
+        ownStaticColumns().put(place, row, from.staticColumns.nodeClass[fromPlace], hash);
     }
 
     /** Removes the node at this place. */
@@ -284,7 +284,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         moveShuttingDown(OrdinalRun.EMPTY, place);
         setWithdrawn(place, OrdinalRun.EMPTY);
         setAmounts(place, NamedAmounts.NONE, NamedAmounts.NONE);
-        ownOffers().clear(place);
+        ownStaticColumns().clear(place);
     }
 
     private void moveShuttingDown(OrdinalRun run, int place) {
@@ -319,12 +319,12 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         named[2 * place + 1] = unused;
     }
 
-    private NodeOffers ownOffers() {
-        if (areOffersShared) {
-            offers = new NodeOffers(offers);
-            areOffersShared = false;
+    private NodeStaticColumns ownStaticColumns() {
+        if (areStaticColumnsShared) {
+            staticColumns = new NodeStaticColumns(staticColumns);
+            areStaticColumnsShared = false;
         }
-        return offers;
+        return staticColumns;
     }
 
     /** Reserves {@code amount} for each of the {@code count} allocations from row {@code first} on. */
@@ -366,9 +366,10 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         }
         setUsage(
                 place,
-                CapacityArithmetic.giveBack(freeCpuMhz(place), amount.cpuMhz(), offers.capacityCpuMhz[place]),
-                CapacityArithmetic.giveBack(freeMemoryMb(place), amount.memoryMb(), offers.capacityMemoryMb[place]),
-                CapacityArithmetic.giveBack(freeDiskMb(place), amount.diskMb(), offers.capacityDiskMb[place]),
+                CapacityArithmetic.giveBack(freeCpuMhz(place), amount.cpuMhz(), staticColumns.capacityCpuMhz[place]),
+                CapacityArithmetic.giveBack(
+                        freeMemoryMb(place), amount.memoryMb(), staticColumns.capacityMemoryMb[place]),
+                CapacityArithmetic.giveBack(freeDiskMb(place), amount.diskMb(), staticColumns.capacityDiskMb[place]),
                 after);
     }
 

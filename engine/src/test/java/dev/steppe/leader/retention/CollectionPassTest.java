@@ -183,19 +183,19 @@ final class CollectionPassTest {
     @Test
     void restsNoLongerThanUntilAnEighthOfTheStateIsOldHistory() {
         collector.start(world.view(), world.nowMs());
-        collector.comingRoom().demand();
+        collector.reclaimableSpace().demand();
         collector.onCycle(world.nowMs());
         world.pass(60_000); // So this pass is followed by a rest of four minutes.
         runPass();
         run(batch("done"), ClientStatus.COMPLETE);
 
         for (int second = 0; second < 20; second++) {
-            collector.comingRoom().demand();
+            collector.reclaimableSpace().demand();
             passSecond();
         }
 
         assertNull(world.view().job(JobKey.of("done")));
-        assertEquals(0, collector.comingRoom().possibleBytes());
+        assertEquals(0, collector.reclaimableSpace().possibleBytes());
     }
 
     @Test
@@ -203,17 +203,17 @@ final class CollectionPassTest {
         collector.start(world.view(), world.nowMs());
         run(batch("done"), ClientStatus.COMPLETE);
         collector.published(world.view());
-        long endedBytes = collector.comingRoom().endedBytes();
+        long endedBytes = collector.reclaimableSpace().endedBytes();
 
         for (int cycle = 0; cycle < 200; cycle++) {
             world.pass(5_000);
-            collector.comingRoom().demand();
+            collector.reclaimableSpace().demand();
             collector.onCycle(world.nowMs());
             collector.onTime(world.nowMs(), command -> collector.onOutcome(null, world.nowMs()));
         }
 
         assertNotEquals(0, endedBytes);
-        assertEquals(endedBytes, collector.comingRoom().endedBytes());
+        assertEquals(endedBytes, collector.reclaimableSpace().endedBytes());
     }
 
     @Test

@@ -24,10 +24,10 @@ public final class SnapshotStore {
     private final StorageDirectory directory;
     private final long clusterId;
     /** The snapshot files, ascending by index and term. */
-    private final List<Item> items = new ArrayList<>();
+    private final List<SnapshotFile> files = new ArrayList<>();
 
     private int keptCount = KEPT_COUNT;
-    private @Nullable Item itemInVerification;
+    private @Nullable SnapshotFile fileInVerification;
     private @Nullable SnapshotVerifier verifier;
 
     private SnapshotStore(StorageDirectory directory, long clusterId) {
@@ -40,7 +40,7 @@ public final class SnapshotStore {
         SnapshotStore store = new SnapshotStore(directory, clusterId);
         for (String name : directory.names()) {
             if (SnapshotLayout.isName(name)) {
-                store.items.add(new Item(name));
+                store.files.add(new SnapshotFile(name));
             }
         }
         return store;
@@ -51,18 +51,18 @@ public final class SnapshotStore {
      * verified one.
      */
     public void added(SnapshotPosition position) {
-        Item item = new Item(SnapshotLayout.nameOf(position.index(), position.term()));
+        SnapshotFile file = new SnapshotFile(SnapshotLayout.nameOf(position.index(), position.term()));
         int place = 0;
-        while (place < items.size() && items.get(place).name.compareTo(item.name) < 0) {
+        while (place < files.size() && files.get(place).name.compareTo(file.name) < 0) {
             place++;
         }
-        if (place < items.size() && items.get(place).name.equals(item.name)) {
-            if (items.get(place) == itemInVerification) {
+        if (place < files.size() && files.get(place).name.equals(file.name)) {
+            if (files.get(place) == fileInVerification) {
                 endVerification();
             }
-            item.pinCount = items.remove(place).pinCount;
+            file.pinCount = files.remove(place).pinCount;
         }
-        items.add(place, item);
+        files.add(place, file);
     }
 
     /**
@@ -72,17 +72,17 @@ public final class SnapshotStore {
      */
     public boolean verifyNext() throws OperatingFault {
         if (verifier == null) {
-            Item item = newestUnknown();
-            if (item == null) {
+            SnapshotFile file = newestUnknown();
+            if (file == null) {
                 return false;
             }
-            itemInVerification = item;
-            verifier = new SnapshotVerifier(directory.openSequential(item.name), clusterId);
+            fileInVerification = file;
+            verifier = new SnapshotVerifier(directory.openSequential(file.name), clusterId);
         }
-        if (itemInVerification != null && !verifier.step()) {
-            itemInVerification.lengthBytes = verifier.lengthBytes();
-            itemInVerification.refusal = verifier.refusal();
-            itemInVerification.header = itemInVerification.refusal == null ? verifier.header() : null;
+        if (fileInVerification != null && !verifier.step()) {
+            fileInVerification.lengthBytes = verifier.lengthBytes();
+            fileInVerification.refusal = verifier.refusal();
+            fileInVerification.header = fileInVerification.refusal == null ? verifier.header() : null;
             endVerification();
         }
         return true;
@@ -90,20 +90,20 @@ public final class SnapshotStore {
 
     /** Header of the newest valid snapshot; null if there is none. */
     public @Nullable SnapshotHeader newest() {
-        Item item = verified(0);
-        return item == null ? null : item.header;
+        SnapshotFile file = verified(0);
+        return file == null ? null : file.header;
     }
 
     /** Length of the file of {@link #newest()}; 0 if there is none. */
     public long newestBytes() {
-        Item item = verified(0);
-        return item == null ? 0 : item.lengthBytes;
+        SnapshotFile file = verified(0);
+        return file == null ? 0 : file.lengthBytes;
     }
 
     /** Whether the whole file of this snapshot was read back and is valid. */
     public boolean isVerified(SnapshotPosition position) {
         String name = SnapshotLayout.nameOf(position.index(), position.term());
-        return items.stream().anyMatch(item -> item.name.equals(name) && item.header != null);
+        return files.stream().anyMatch(file -> file.name.equals(name) && file.header != null);
     }
 
     /**
@@ -120,16 +120,16 @@ public final class SnapshotStore {
      * index.
      */
     public long prefixEndIndex() {
-        Item item = verified(keptCount - 1);
-        return item == null || item.header == null ? 0 : item.header.position().index();
+        SnapshotFile file = verified(keptCount - 1);
+        return file == null || file.header == null ? 0 : file.header.position().index();
     }
 
     /** One message for each invalid file, oldest first. */
     public List<String> refusals() {
         List<String> refusals = new ArrayList<>();
-        for (Item item : items) {
-            if (item.refusal != null) {
-                refusals.add(item.refusal);
+        for (SnapshotFile file : files) {
+            if (file.refusal != null) {
+                refusals.add(file.refusal);
             }
         }
         return refusals;
@@ -142,71 +142,71 @@ public final class SnapshotStore {
      * @return false if there was none
      */
     public boolean removeNext() throws OperatingFault {
-        Item oldestKept = verified(keptCount - 1);
+        SnapshotFile oldestKept = verified(keptCount - 1);
         if (oldestKept == null) {
             return false;
         }
         int place = 0;
-        while (items.get(place) != oldestKept && items.get(place).pinCount > 0) {
+        while (files.get(place) != oldestKept && files.get(place).pinCount > 0) {
             place++;
         }
-        Item item = items.get(place);
-        if (item == oldestKept) {
+        SnapshotFile file = files.get(place);
+        if (file == oldestKept) {
             return false;
         }
-        if (item == itemInVerification) {
+        if (file == fileInVerification) {
             endVerification();
         }
-        directory.delete(item.name);
-        items.remove(place);
+        directory.delete(file.name);
+        files.remove(place);
         return true;
     }
 
     /** Opens the newest valid snapshot for a restore; null if there is none. */
     public @Nullable SnapshotReader read() throws OperatingFault {
-        Item item = verified(0);
-        return item == null ? null : SnapshotReader.open(directory.openSequential(item.name), clusterId);
+        SnapshotFile file = verified(0);
+        return file == null ? null : SnapshotReader.open(directory.openSequential(file.name), clusterId);
     }
 
     /**
      * Opens the newest valid snapshot for one transfer, which keeps the file until it is closed; null if there is none.
      */
     public @Nullable OutgoingSnapshot send() throws OperatingFault {
-        Item item = verified(0);
-        if (item == null || item.header == null) {
+        SnapshotFile file = verified(0);
+        if (file == null || file.header == null) {
             return null;
         }
         OutgoingSnapshot snapshot =
-                new OutgoingSnapshot(directory.openSequential(item.name), item.header.position(), this::unpin);
-        item.pinCount++;
+                new OutgoingSnapshot(directory.openSequential(file.name), file.header.position(), this::unpin);
+        file.pinCount++;
         return snapshot;
     }
 
     private void unpin(String name) {
-        for (Item item : items) {
-            if (item.name.equals(name)) {
-                item.pinCount--;
+        for (SnapshotFile file : files) {
+            if (file.name.equals(name)) {
+                file.pinCount--;
                 return;
             }
         }
         throw Invariant.broken("a snapshot was removed under a transfer", name);
     }
 
-    private @Nullable Item newestUnknown() {
-        for (int i = items.size() - 1; i >= 0; i--) {
-            if (items.get(i).header == null && items.get(i).refusal == null) {
-                return items.get(i);
+    private @Nullable SnapshotFile newestUnknown() {
+        for (int i = files.size() - 1; i >= 0; i--) {
+            if (files.get(i).header == null && files.get(i).refusal == null) {
+                return files.get(i);
             }
         }
         return null;
     }
 
-    /** The valid item that has {@code newerCount} newer valid ones. */
-    private @Nullable Item verified(int newerCount) {
+    /** The valid file that has {@code newerCount} newer valid ones. */
+    private @Nullable SnapshotFile verified(int newerCount) {
         int seenCount = 0;
-        for (int i = items.size() - 1; i >= 0; i--) {
-            if (items.get(i).header != null && seenCount++ == newerCount) {
-                return items.get(i);
+        for (int i = files.size() - 1; i >= 0; i--) {
+            if (files.get(i).header != null && seenCount++ == newerCount) {
+                return files.get(i);
             }
         }
         return null;
@@ -217,18 +217,18 @@ public final class SnapshotStore {
             verifier.close();
         }
         verifier = null;
-        itemInVerification = null;
+        fileInVerification = null;
     }
 
     /** One file; unverified while it has neither header nor refusal. */
-    private static final class Item {
+    private static final class SnapshotFile {
         private final String name;
         private @Nullable SnapshotHeader header;
         private @Nullable String refusal;
         private int pinCount;
         private long lengthBytes;
 
-        Item(String name) {
+        SnapshotFile(String name) {
             this.name = name;
         }
     }

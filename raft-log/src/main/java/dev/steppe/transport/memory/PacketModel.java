@@ -28,7 +28,7 @@ public final class PacketModel {
     private final NanoClock clock;
     private final Entropy entropy;
     private final Nature everyNature;
-    private final Map<Long, Way> ways = new TreeMap<>();
+    private final Map<Long, Direction> directions = new TreeMap<>();
     private long lostCount;
     private long copiedCount;
     private long replayedCount;
@@ -76,14 +76,14 @@ public final class PacketModel {
     }
 
     /** One direction between two members, across their restarts. */
-    private static final class Way {
+    private static final class Direction {
         private Nature nature;
         private long clogUntilNs = Long.MIN_VALUE;
         private long lastArrivalNs = Long.MIN_VALUE;
         private final byte[][] kept = new byte[KEPT_COUNT][];
         private int keptNext;
 
-        Way(Nature nature) {
+        Direction(Nature nature) {
             this.nature = nature;
         }
     }
@@ -97,16 +97,16 @@ public final class PacketModel {
 
     /** Everything sent from one member to another before {@code untilNs} arrives only then. */
     public void clog(PeerIdentity from, PeerIdentity to, long untilNs) {
-        way(from, to).clogUntilNs = untilNs;
+        direction(from, to).clogUntilNs = untilNs;
     }
 
     /** Makes every direction healthy and ends every clog, permanently. */
     public void calm(long delayNs) {
         isCalm = true;
         Nature healthy = Nature.healthy(delayNs);
-        for (Way way : ways.values()) {
-            way.nature = healthy;
-            way.clogUntilNs = Long.MIN_VALUE;
+        for (Direction direction : directions.values()) {
+            direction.nature = healthy;
+            direction.clogUntilNs = Long.MIN_VALUE;
         }
     }
 
@@ -136,12 +136,12 @@ public final class PacketModel {
 
     /** Draws the faults of one packet, and enqueues the copies that will arrive at {@code receiver}. */
     void send(MemoryLink receiver, DirectBuffer buffer, int offset, int length) {
-        Way way = way(receiver.peer(), receiver.self());
-        Nature nature = way.nature;
+        Direction direction = direction(receiver.peer(), receiver.self());
+        Nature nature = direction.nature;
         if (isHit(nature.replayPermille())) {
-            replay(way, receiver);
+            replay(direction, receiver);
         }
-        keep(way, nature, buffer, offset, length);
+        keep(direction, nature, buffer, offset, length);
         if (receiver.inboxBytes() + (long) length > nature.capacityBytes()) {
             overflowCount++;
             return;
@@ -150,11 +150,11 @@ public final class PacketModel {
             lostCount++;
             return;
         }
-        long arrivalNs = arrivalNs(way, nature);
+        long arrivalNs = arrivalNs(direction, nature);
         if (nature.keepsOrder()) {
-            arrivalNs = Math.max(arrivalNs, way.lastArrivalNs);
+            arrivalNs = Math.max(arrivalNs, direction.lastArrivalNs);
         }
-        way.lastArrivalNs = Math.max(way.lastArrivalNs, arrivalNs);
+        direction.lastArrivalNs = Math.max(direction.lastArrivalNs, arrivalNs);
         receiver.enqueue(buffer, offset, length, arrivalNs);
         if (isHit(nature.copyPermille())) {
             copiedCount++;
@@ -162,34 +162,34 @@ public final class PacketModel {
         }
     }
 
-    private long arrivalNs(Way way, Nature nature) {
+    private long arrivalNs(Direction direction, Nature nature) {
         long spreadNs = entropy.nextBelow(2 * nature.delayMeanNs());
         long delayNs = nature.delayMinNs() + (entropy.nextBelow(64) == 0 ? 10 * spreadNs : spreadNs);
-        return Math.max(clock.nanoTime(), way.clogUntilNs) + delayNs;
+        return Math.max(clock.nanoTime(), direction.clogUntilNs) + delayNs;
     }
 
     private long lateByNs(Nature nature) {
         return entropy.nextBelow(LATE_COPY_FACTOR * nature.delayMeanNs());
     }
 
-    private void replay(Way way, MemoryLink receiver) {
-        byte[] old = way.kept[(int) entropy.nextBelow(KEPT_COUNT)];
-        if (old != null && receiver.inboxBytes() + (long) old.length <= way.nature.capacityBytes()) {
+    private void replay(Direction direction, MemoryLink receiver) {
+        byte[] old = direction.kept[(int) entropy.nextBelow(KEPT_COUNT)];
+        if (old != null && receiver.inboxBytes() + (long) old.length <= direction.nature.capacityBytes()) {
             replayedCount++;
-            receiver.enqueue(new UnsafeBuffer(old), 0, old.length, clock.nanoTime() + lateByNs(way.nature));
+            receiver.enqueue(new UnsafeBuffer(old), 0, old.length, clock.nanoTime() + lateByNs(direction.nature));
         }
     }
 
-    private void keep(Way way, Nature nature, DirectBuffer buffer, int offset, int length) {
+    private void keep(Direction direction, Nature nature, DirectBuffer buffer, int offset, int length) {
         if (nature.replayPermille() == 0 || length > KEPT_MAX_BYTES) {
             return;
         }
         // Not every packet is kept, because older packets make more interesting replays.
-        if (way.kept[way.keptNext] == null || entropy.nextBelow(16) == 0) {
+        if (direction.kept[direction.keptNext] == null || entropy.nextBelow(16) == 0) {
             byte[] copy = new byte[length];
             buffer.getBytes(offset, copy);
-            way.kept[way.keptNext] = copy;
-            way.keptNext = (way.keptNext + 1) % KEPT_COUNT;
+            direction.kept[direction.keptNext] = copy;
+            direction.keptNext = (direction.keptNext + 1) % KEPT_COUNT;
         }
     }
 
@@ -197,16 +197,16 @@ public final class PacketModel {
         return permille > 0 && entropy.nextBelow(PERMILLE) < permille;
     }
 
-    private Way way(PeerIdentity from, PeerIdentity to) {
+    private Direction direction(PeerIdentity from, PeerIdentity to) {
         long key = from.memberId() << Integer.SIZE | to.memberId();
-        Way way = ways.get(key);
-        if (way == null) {
+        Direction direction = directions.get(key);
+        if (direction == null) {
             if (from.memberId() > Integer.MAX_VALUE || to.memberId() > Integer.MAX_VALUE) {
                 throw Invariant.broken("members out of range: from, to", from.memberId(), to.memberId());
             }
-            way = new Way(isCalm ? Nature.healthy(everyNature.delayMinNs()) : everyNature);
-            ways.put(key, way);
+            direction = new Direction(isCalm ? Nature.healthy(everyNature.delayMinNs()) : everyNature);
+            directions.put(key, direction);
         }
-        return way;
+        return direction;
     }
 }

@@ -55,7 +55,7 @@ public final class TcpLoops implements Carrier, AutoCloseable {
     private final SideThread handshakes;
     private final NewestFirst handshakeTasks;
     private final SideThread lookups;
-    private final Outside outside;
+    private final DiallerPlatform platform;
     private volatile @Nullable Thread thread;
 
     /**
@@ -64,8 +64,9 @@ public final class TcpLoops implements Carrier, AutoCloseable {
      * @param resolver finds the addresses of a host
      * @param sockets opens an unconnected socket
      */
-    record Outside(Resolver resolver, ChannelFactory<? extends Channel> sockets) {
-        private static final Outside PLATFORM = new Outside(InetAddress::getAllByName, NioSocketChannel::new);
+    record DiallerPlatform(Resolver resolver, ChannelFactory<? extends Channel> sockets) {
+        private static final DiallerPlatform PLATFORM =
+                new DiallerPlatform(InetAddress::getAllByName, NioSocketChannel::new);
     }
 
     /** Finds the addresses of a host, in the order in which they should be tried. */
@@ -84,7 +85,7 @@ public final class TcpLoops implements Carrier, AutoCloseable {
      * @throws IllegalStateException if the class path has an older Netty, see {@link NettyVersion}
      */
     public TcpLoops(String name, NanoClock clock, Entropy entropy, HaltSwitch haltSwitch) {
-        this(onNetty(name), clock, entropy, haltSwitch, Outside.PLATFORM);
+        this(onNetty(name), clock, entropy, haltSwitch, DiallerPlatform.PLATFORM);
     }
 
     /**
@@ -100,9 +101,9 @@ public final class TcpLoops implements Carrier, AutoCloseable {
         return name;
     }
 
-    /** Loops whose diallers use {@code outside}. */
-    TcpLoops(String name, NanoClock clock, Entropy entropy, HaltSwitch haltSwitch, Outside outside) {
-        this.outside = outside;
+    /** Loops whose diallers use {@code platform}. */
+    TcpLoops(String name, NanoClock clock, Entropy entropy, HaltSwitch haltSwitch, DiallerPlatform platform) {
+        this.platform = platform;
         this.clock = clock;
         this.entropy = entropy;
         this.haltSwitch = haltSwitch;
@@ -139,7 +140,7 @@ public final class TcpLoops implements Carrier, AutoCloseable {
     void lookUp(String host, Consumer<List<InetAddress>> found, Consumer<Throwable> failed) {
         lookups.execute(() -> {
             try {
-                List<InetAddress> addresses = List.of(outside.resolver().resolve(host));
+                List<InetAddress> addresses = List.of(platform.resolver().resolve(host));
                 execute(() -> guard(() -> found.accept(addresses)));
             } catch (UnknownHostException e) {
                 UnknownHostException plain = new UnknownHostException("unknown host " + host);
@@ -149,7 +150,7 @@ public final class TcpLoops implements Carrier, AutoCloseable {
     }
 
     ChannelFactory<? extends Channel> sockets() {
-        return outside.sockets();
+        return platform.sockets();
     }
 
     long nowNs() {

@@ -193,14 +193,14 @@ class TcpTransportTest {
         RecordingListener there = new RecordingListener();
         String address = transport(server(1)).listen(ANY_PORT, RAFT, there).address();
         AtomicInteger openedCount = new AtomicInteger();
-        TcpLoops.Outside outside = new TcpLoops.Outside(InetAddress::getAllByName, () -> {
+        TcpLoops.DiallerPlatform platform = new TcpLoops.DiallerPlatform(InetAddress::getAllByName, () -> {
             if (openedCount.getAndIncrement() < 2) {
                 throw new ChannelException("Failed to open a socket.", new SocketException("Too many open files"));
             }
             return new NioSocketChannel();
         });
         RecordingListener here = new RecordingListener();
-        try (TcpLoops others = new TcpLoops("few", SystemClocks.nano(), new SeededEntropy(9), halts, outside);
+        try (TcpLoops others = new TcpLoops("few", SystemClocks.nano(), new SeededEntropy(9), halts, platform);
                 TcpTransport dialler = new TcpTransport(others, server(2), quick("raft"))) {
             dialler.dial(address, PeerPolicy.server(1), here);
             for (int attempt = 0; attempt < 2; attempt++) {

@@ -356,8 +356,8 @@ class TlsLinkTest {
                 new InetAddress[] {nobody, nobodyEither, server});
         AtomicInteger requestedCount = new AtomicInteger();
         TcpLoops.Resolver resolver = host -> responses.get(requestedCount.getAndIncrement() % responses.size());
-        TcpLoops.Outside outside = new TcpLoops.Outside(resolver, NioSocketChannel::new);
-        try (TcpLoops others = new TcpLoops("many", SystemClocks.nano(), new SeededEntropy(9), halts, outside);
+        TcpLoops.DiallerPlatform platform = new TcpLoops.DiallerPlatform(resolver, NioSocketChannel::new);
+        try (TcpLoops others = new TcpLoops("many", SystemClocks.nano(), new SeededEntropy(9), halts, platform);
                 TcpTransport dialler = new TcpTransport(
                         others, server(2), TcpTransportTest.quick("raft"), open(2, ROOT), LinkAudit.NONE)) {
             dialler.dial("steppe.test" + address.substring(address.lastIndexOf(':')), PeerPolicy.server(1), here);

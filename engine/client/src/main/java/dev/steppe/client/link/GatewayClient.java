@@ -63,7 +63,7 @@ public final class GatewayClient implements WakeableAgent, ServerRequests {
         transport.announceLevel(ApplyRule.NEWEST_LEVEL);
         this.clock = clock;
         requests = new LeaderRequests(
-                new ProxyRoute(), new LeaderRequests.Patience(timeoutMs, timeoutMs, true), this::nowMs);
+                new ProxyRoute(), new LeaderRequests.Timeouts(timeoutMs, timeoutMs, true), this::nowMs);
         found = new FoundServers(
                 transport, event -> inbox.offer(() -> deliver(event)), requests, () -> nextRequestId++, onFound);
     }

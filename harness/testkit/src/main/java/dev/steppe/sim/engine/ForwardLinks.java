@@ -25,7 +25,7 @@ import org.agrona.concurrent.NanoClock;
  * They fail independently of the connections of the log, as they do in production.
  */
 final class ForwardLinks implements MemberLinks {
-    private static final LeaderRequests.Patience TIMEOUT = new LeaderRequests.Patience(10_000, 30_000, false);
+    private static final LeaderRequests.Timeouts TIMEOUT = new LeaderRequests.Timeouts(10_000, 30_000, false);
     private static final long LATENCY_MS = 1;
     private static final long STALL_MS = 2_500;
     /** A call forwards several requests. */
@@ -53,7 +53,7 @@ final class ForwardLinks implements MemberLinks {
     }
 
     @Override
-    public LeaderRequests.Patience timeout() {
+    public LeaderRequests.Timeouts timeout() {
         return TIMEOUT;
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The live allocations of a view, the oldest first, and then the wanted ones, as the items of a search. */
-final class Roster {
+final class SearchAllocations {
     final StateView view;
     final List<Entry> entries = new ArrayList<>();
     /** The cohorts in the order of their first entries. */
@@ -119,7 +119,7 @@ final class Roster {
     private record Live(Allocation row, int node) {}
 
     /** Leaves out the {@code awaited} allocations. */
-    Roster(StateView view, List<Wanted> wanted, List<Allocation> awaited) {
+    SearchAllocations(StateView view, List<Wanted> wanted, List<Allocation> awaited) {
         this.view = view;
         Set<AllocationId> gone = awaited.stream().map(Allocation::id).collect(Collectors.toSet()); // look-up only
         Map<JobKey, JobVersion> coming = new HashMap<>(); // look-up only

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * of such a command do not depend on each other, and repeating a part does no harm. An instance collects the responses
  * to the parts of one request, and is owned by the leader agent.
  */
-final class NodeParts implements Consumer<Answer> {
+final class NodeCommandSplitter implements Consumer<Answer> {
     private final Consumer<Answer> onResponse;
     private int openCount;
     private @Nullable Answer failure;
     private boolean mayHaveEffect;
 
-    private NodeParts(int partCount, Consumer<Answer> onResponse) {
+    private NodeCommandSplitter(int partCount, Consumer<Answer> onResponse) {
         this.onResponse = onResponse;
         openCount = partCount;
     }
@@ -80,7 +80,7 @@ final class NodeParts implements Consumer<Answer> {
      * refusal promises that nothing has changed, so it becomes unknown if another part may have been applied.
      */
     static Consumer<Answer> joining(int partCount, Consumer<Answer> onResponse) {
-        return partCount == 1 ? onResponse : Responses.like(onResponse, new NodeParts(partCount, onResponse));
+        return partCount == 1 ? onResponse : Responses.like(onResponse, new NodeCommandSplitter(partCount, onResponse));
     }
 
     @Override

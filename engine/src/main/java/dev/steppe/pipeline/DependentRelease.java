@@ -10,7 +10,7 @@ import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
-import dev.steppe.pipeline.Binding.Verdict;
+import dev.steppe.pipeline.DependencyBinding.Verdict;
 import dev.steppe.pipeline.DependencyRows.Link;
 import dev.steppe.pipeline.DependencyRows.Role;
 import dev.steppe.state.StateReads;
@@ -32,12 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param hadSucceeded whether the job had succeeded; counts only once its outcome is forgotten
  * @param stagedIndex if not 0, no run has ended, but the run that this entry had staged was withdrawn
  */
-public record Release(JobKey awaited, long originIndex, String afterId, boolean hadSucceeded, long stagedIndex) {
+public record DependentRelease(
+        JobKey awaited, long originIndex, String afterId, boolean hadSucceeded, long stagedIndex) {
     /** The unfinished releases, the oldest origin first. Apply deletes the rows. */
-    public static final KeyValueTable<String, Release> TABLE = new KeyValueTable<>(
+    public static final KeyValueTable<String, DependentRelease> TABLE = new KeyValueTable<>(
             "releasing/",
             KeyCodec.NAME,
-            RowCodec.json(1, Release::toFields, Release::ofFields),
+            RowCodec.json(1, DependentRelease::toFields, DependentRelease::ofFields),
             KeyValueTable.Owner.none());
 
     /** The waiting jobs that are read at a time. An entry finishes the page that it has begun. */
@@ -53,8 +54,8 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
                 .put("StagedIndex", stagedIndex);
     }
 
-    private static Release ofFields(JsonFields fields) {
-        return new Release(
+    private static DependentRelease ofFields(JsonFields fields) {
+        return new DependentRelease(
                 new JobKey(fields.text("Namespace"), fields.text("Job")),
                 fields.number("OriginIndex"),
                 fields.text("After"),
@@ -88,8 +89,9 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
 
     static void begin(ApplyTx entry, JobKey awaited, long originIndex) {
         if (isAwaited(entry.state(), awaited)) {
-            boolean hasSucceeded = Binding.verdictOf(entry.state(), awaited, Dependency.SUCCESS) == Verdict.MET;
-            new Release(awaited, originIndex, "", hasSucceeded, 0).begin(entry);
+            boolean hasSucceeded =
+                    DependencyBinding.verdictOf(entry.state(), awaited, Dependency.SUCCESS) == Verdict.MET;
+            new DependentRelease(awaited, originIndex, "", hasSucceeded, 0).begin(entry);
         }
     }
 
@@ -98,12 +100,12 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
      * stopped for the jobs that were bound to it. {@link RunEnds} releases the others, once the command has taken its
      * ids.
      *
-     * @param runIndex {@link Binding#stagedRunIndex} before the withdrawal
+     * @param runIndex {@link DependencyBinding#stagedRunIndex} before the withdrawal
      */
     public static void afterWithdrawal(ApplyTx entry, JobKey awaited, long runIndex) {
-        if (runIndex != 0 && Binding.stagedRunIndex(entry.state(), awaited) == 0) {
+        if (runIndex != 0 && DependencyBinding.stagedRunIndex(entry.state(), awaited) == 0) {
             if (isAwaited(entry.state(), awaited)) {
-                new Release(awaited, entry.index(), "", false, runIndex).begin(entry);
+                new DependentRelease(awaited, entry.index(), "", false, runIndex).begin(entry);
             }
             entry.noteWithdrawal(awaited);
         }
@@ -115,7 +117,7 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
     }
 
     private void begin(ApplyTx entry) {
-        Release rest = advance(entry);
+        DependentRelease rest = advance(entry);
         if (rest != null) {
             entry.spend(1); // So no two rows of the entry have the same key.
             String place = sortable(ApplyTx.STEPS_MAX - entry.stepsLeft());
@@ -128,8 +130,8 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
         StateTx state = entry.state();
         for (KeyValue row = first(state); row != null && entry.stepsLeft() > 0; row = first(state)) {
             entry.spend(1);
-            Release release = valueOf(row);
-            Release rest = release == null ? null : release.advance(entry);
+            DependentRelease release = valueOf(row);
+            DependentRelease rest = release == null ? null : release.advance(entry);
             if (rest == null) {
                 state.dropKeyValue(row.key(), entry.index());
             } else {
@@ -141,7 +143,7 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
         }
     }
 
-    private static @Nullable Release valueOf(KeyValue row) {
+    private static @Nullable DependentRelease valueOf(KeyValue row) {
         try {
             return TABLE.decode(row);
         } catch (UnreadableRow unreadable) {
@@ -150,10 +152,10 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
     }
 
     /** Continues the release, and returns what is left for a later entry; null if it is finished. */
-    private @Nullable Release advance(ApplyTx entry) {
+    private @Nullable DependentRelease advance(ApplyTx entry) {
         StateTx state = entry.state();
         Verdict ofSuccess = stagedIndex > 0 ? Verdict.FAILED : verdictOfSuccess(state);
-        Verdict ofEnd = stagedIndex > 0 ? Verdict.OPEN : Binding.verdictOf(state, awaited, Dependency.END);
+        Verdict ofEnd = stagedIndex > 0 ? Verdict.OPEN : DependencyBinding.verdictOf(state, awaited, Dependency.END);
         if (ofSuccess == Verdict.OPEN && ofEnd == Verdict.OPEN) {
             return null;
         }
@@ -171,11 +173,11 @@ public record Release(JobKey awaited, long originIndex, String afterId, boolean 
                 return null;
             }
         }
-        return new Release(awaited, originIndex, lastId, hadSucceeded, stagedIndex);
+        return new DependentRelease(awaited, originIndex, lastId, hadSucceeded, stagedIndex);
     }
 
     private Verdict verdictOfSuccess(StateReads state) {
-        Verdict verdict = Binding.verdictOf(state, awaited, Dependency.SUCCESS);
+        Verdict verdict = DependencyBinding.verdictOf(state, awaited, Dependency.SUCCESS);
         JobVersion job = state.job(awaited);
         boolean isForgotten = (job == null || !RunOutcomes.isFor(job)) && RunOutcomes.row(state, awaited, job) == null;
         return verdict == Verdict.FAILED && hadSucceeded && isForgotten ? Verdict.MET : verdict;

@@ -13,8 +13,8 @@ import java.util.List;
  * ({@code engine/docs/jobs/dependencies.md#submitting-jobs-together}). A step arrives after the steps that it awaits,
  * and the decision compares only stored indexes. So a submission needs no record, and repeating it completes it.
  */
-public final class Steps {
-    private Steps() {}
+public final class JointSubmissionRules {
+    private JointSubmissionRules() {}
 
     /**
      * Whether one of the jobs {@code togetherIds} has begun a run since it met the dependency of {@code job} on it; or,
@@ -51,7 +51,7 @@ public final class Steps {
      * is staged.
      */
     private static long awaitedBeginIndex(StateReads state, JobKey awaited) {
-        if (Binding.stagedRunIndex(state, awaited) > 0) {
+        if (DependencyBinding.stagedRunIndex(state, awaited) > 0) {
             return Long.MAX_VALUE;
         }
         JobVersion current = state.job(awaited);
@@ -82,7 +82,7 @@ public final class Steps {
         return job.stopped()
                 && !JobGate.of(state, job.key()).failed().isEmpty()
                 && DependencyRows.of(state, job.key(), Role.AWAITS).stream()
-                        .anyMatch(
-                                link -> Binding.verdictOf(state, link.other(), link.kind()) == Binding.Verdict.FAILED);
+                        .anyMatch(link -> DependencyBinding.verdictOf(state, link.other(), link.kind())
+                                == DependencyBinding.Verdict.FAILED);
     }
 }

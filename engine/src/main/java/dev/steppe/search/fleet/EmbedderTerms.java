@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transients the measures that stay taken on the source of a move
  */
-public record OwnTerms(
+public record EmbedderTerms(
         List<Term<LoadCost>> loadCosts,
         List<Term<PlacementCost>> placementCosts,
         List<Term<ArrangementCost>> arrangementCosts,
         List<Term<ArrangementRule>> rules,
         List<String> transients) {
-    public static final OwnTerms NONE = new OwnTerms(List.of(), List.of(), List.of(), List.of(), List.of());
+    public static final EmbedderTerms NONE = new EmbedderTerms(List.of(), List.of(), List.of(), List.of(), List.of());
 
     /** The largest usable cost: beside a larger cost, a double has no digits left for the others. */
     private static final double COST_MAX = 1e18;
@@ -58,7 +58,7 @@ public record OwnTerms(
     }
 
     /** Takes ordered copies. */
-    public OwnTerms {
+    public EmbedderTerms {
         loadCosts = List.copyOf(loadCosts);
         placementCosts = List.copyOf(placementCosts);
         arrangementCosts = List.copyOf(arrangementCosts);

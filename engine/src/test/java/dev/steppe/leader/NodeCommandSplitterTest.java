@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class NodePartsTest {
+final class NodeCommandSplitterTest {
     private static final List<String> IDS = List.of("a", "b", "c");
     private static final int COUNT = 33_000;
 
@@ -37,7 +37,7 @@ final class NodePartsTest {
         try (SteppedCluster cluster = new SteppedCluster(true)) {
             SteppedCluster.Server leader = cluster.settledLeader();
             cluster.until(() -> leader.view().level() == ApplyRule.NEWEST_LEVEL);
-            List<Node> nodes = IDS.stream().map(NodePartsTest::node).toList();
+            List<Node> nodes = IDS.stream().map(NodeCommandSplitterTest::node).toList();
             leader.propose(new Command.RegisterNodes(nodes));
             for (int i = 0; i < COUNT / 110; i++) {
                 leader.propose(adoption("job-" + i, IDS.get(i % 3)));
@@ -57,7 +57,7 @@ final class NodePartsTest {
             assertEquals(1, leader.responses.size());
             assertSplit(
                     ids -> new Command.RegisterNodes(
-                            ids.stream().map(NodePartsTest::node).toList()),
+                            ids.stream().map(NodeCommandSplitterTest::node).toList()),
                     full);
             assertSplit(ids -> new Command.SetNodeStatus(ids, NodeStatus.DOWN), full);
             assertSplit(ids -> new Command.DrainNodes(ids, DrainSpec.withoutDeadline()), full);
@@ -85,14 +85,14 @@ final class NodePartsTest {
 
     private static List<Answer> joined(Answer... parts) {
         List<Answer> responses = new ArrayList<>();
-        List.of(parts).forEach(NodeParts.joining(parts.length, responses::add));
+        List.of(parts).forEach(NodeCommandSplitter.joining(parts.length, responses::add));
         return responses;
     }
 
     private static void assertSplit(Function<List<String>, Command> commandOf, StateView view) {
         assertEquals(
                 List.of(commandOf.apply(List.of("a", "b")), commandOf.apply(List.of("c"))),
-                NodeParts.of(commandOf.apply(IDS), view));
+                NodeCommandSplitter.of(commandOf.apply(IDS), view));
     }
 
     private static Node node(String id) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * until a node changes, because allocations change much more often than nodes. Written only by the page that created
  * them, in the batch of that page.
  */
-final class NodeOffers {
+final class NodeStaticColumns {
     final int[] capacityCpuMhz;
     final int[] capacityMemoryMb;
     final int[] capacityDiskMb;
@@ -19,7 +19,7 @@ final class NodeOffers {
     final @Nullable String[] ids;
     final long[] hashes;
 
-    NodeOffers() {
+    NodeStaticColumns() {
         capacityCpuMhz = new int[NodePage.ROWS];
         capacityMemoryMb = new int[NodePage.ROWS];
         capacityDiskMb = new int[NodePage.ROWS];
@@ -30,7 +30,7 @@ final class NodeOffers {
         hashes = new long[NodePage.ROWS];
     }
 
-    NodeOffers(NodeOffers from) {
+    NodeStaticColumns(NodeStaticColumns from) {
         capacityCpuMhz = from.capacityCpuMhz.clone();
         capacityMemoryMb = from.capacityMemoryMb.clone();
         capacityDiskMb = from.capacityDiskMb.clone();

@@ -21,12 +21,12 @@ import java.util.TreeSet;
  * is at that level while it is upgraded. So the leader registers such a node with the parts that its allocations use,
  * unless they are lost by the rules of level 4.
  */
-public final class SparingRegistration {
+public final class Level3EvictionGuard {
     private static final Comparator<DeviceGroup> BY_MODEL = Comparator.comparing(DeviceGroup::vendor)
             .thenComparing(DeviceGroup::type)
             .thenComparing(DeviceGroup::name);
 
-    private SparingRegistration() {}
+    private Level3EvictionGuard() {}
 
     /** The node to propose in place of {@code node}, in a region at {@code level}. */
     public static Node of(Node node, StateReads state, int level) {

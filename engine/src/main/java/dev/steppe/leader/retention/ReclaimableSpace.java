@@ -1,9 +1,9 @@
 package dev.steppe.leader.retention;
 
 /** The room that early collection is about to free, as admission sees it. Owned by the leader agent. */
-public interface ComingRoom {
+public interface ReclaimableSpace {
     /** No room, for a retention that keeps all rows. */
-    ComingRoom NONE = new ComingRoom() {
+    ReclaimableSpace NONE = new ReclaimableSpace() {
         @Override
         public long endedBytes() {
             return 0;

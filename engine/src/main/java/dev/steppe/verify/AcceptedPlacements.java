@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * The nodes and resources of the accepted placements of one plan, so that users of the verdict need not compute them
  * again.
  */
-final class PlacedNodes {
+final class AcceptedPlacements {
     private final @Nullable NodeRow[] byRow; // also of some placements that are not accepted
     private final @Nullable Resources[] amounts; // by row
 
-    PlacedNodes(int rowCount) {
+    AcceptedPlacements(int rowCount) {
         byRow = new NodeRow[rowCount];
         amounts = new Resources[rowCount];
     }

@@ -25,7 +25,7 @@ import java.util.Set;
  *
  * @param wasMet whether the dependency is met because it was met for the previous version
  */
-public record Binding(JobKey awaited, Dependency kind, Verdict verdict, boolean wasMet) {
+public record DependencyBinding(JobKey awaited, Dependency kind, Verdict verdict, boolean wasMet) {
     /** What the run of the awaited job means for a dependency. */
     public enum Verdict {
         OPEN,
@@ -39,17 +39,17 @@ public record Binding(JobKey awaited, Dependency kind, Verdict verdict, boolean 
      *
      * @param resumed the jobs that the same entry runs again, and that are therefore awaited in any case
      */
-    public static List<Binding> allOf(StateReads state, Job next, boolean isNewRun, Set<JobKey> resumed) {
+    public static List<DependencyBinding> allOf(StateReads state, Job next, boolean isNewRun, Set<JobKey> resumed) {
         Map<JobKey, Dependency> met = metBy(state, next.key());
-        List<Binding> bindings = new ArrayList<>();
+        List<DependencyBinding> bindings = new ArrayList<>();
         kindsOf(next).forEach((awaited, kind) -> {
             boolean wasMet = met.get(awaited) == kind || met.get(awaited) == Dependency.SUCCESS;
             if (resumed.contains(awaited)) {
-                bindings.add(new Binding(awaited, kind, Verdict.OPEN, false));
+                bindings.add(new DependencyBinding(awaited, kind, Verdict.OPEN, false));
             } else if (wasMet && (!isNewRun || isUnknown(state, awaited))) {
-                bindings.add(new Binding(awaited, kind, Verdict.MET, true));
+                bindings.add(new DependencyBinding(awaited, kind, Verdict.MET, true));
             } else {
-                bindings.add(new Binding(awaited, kind, verdictOf(state, awaited, kind), false));
+                bindings.add(new DependencyBinding(awaited, kind, verdictOf(state, awaited, kind), false));
             }
         });
         return bindings;

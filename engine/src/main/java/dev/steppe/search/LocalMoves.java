@@ -10,7 +10,7 @@ import static dev.steppe.search.Problem.NO_NODE;
  * further. A chain puts an item on a node whether or not it fits, moves others from there to their best nodes until it
  * does, and brings items home to the node that it has left. That exchanges a large item for several small ones.
  */
-final class Steps {
+final class LocalMoves {
     private static final int NONE = -1;
     /** The most items that a chain moves away from its target. */
     private static final int EJECTIONS_MAX = 8;
@@ -37,7 +37,7 @@ final class Steps {
     /** The moved item that gains least, as far as known. */
     private int weakest = NONE;
 
-    Steps(Arrangement current, Candidates candidates) {
+    LocalMoves(Arrangement current, Candidates candidates) {
         this.current = current;
         this.candidates = candidates;
         layout = current.layout;

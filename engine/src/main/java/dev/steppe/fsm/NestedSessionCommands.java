@@ -5,7 +5,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.worker.SessionCommands;
 
 /** Gives the commands of a worker's session the handlers that they build on. */
-record SessionSteps(EntryTx entry) implements SessionCommands.Steps {
+record NestedSessionCommands(EntryTx entry) implements SessionCommands.NestedCommands {
     @Override
     public CommandOutcome report(Command.Report reports) {
         return ReportCommands.report(entry, reports);
