@@ -77,7 +77,7 @@ public record EngineConfig(
                 || cluster != null
                 || !Required.value("history", history).isNone()) {
             throw new IllegalArgumentException(
-                    "an engine in memory has no directory, cluster or history, which need a disk:"
+                    "an in-memory engine cannot have a directory, cluster or history, which need a disk:"
                             + " leave them out, or call directory()");
         }
         if (cluster != null && environment.clock() != null) {

@@ -70,7 +70,7 @@ public final class TaskId<O extends @Nullable Object> {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(utf8("key", key));
             return new TaskId<>(type, type.name() + "/" + LETTERS.encodeToString(Arrays.copyOf(hash, KEY_HASH_BYTES)));
         } catch (NoSuchAlgorithmException e) {
-            throw Invariant.broken("every JVM has this algorithm", String.valueOf(e));
+            throw Invariant.broken("this JVM lacks SHA-256", String.valueOf(e));
         }
     }
 

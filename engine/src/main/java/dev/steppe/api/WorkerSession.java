@@ -181,7 +181,7 @@ public final class WorkerSession {
         long endMs = Math.max(idleSinceMs + FAREWELL_MS, ended.isEmpty() ? Long.MIN_VALUE : leaveMs);
         boolean isDone = fault != null || (isClosed && (ended.isEmpty() || !isOpen));
         if (!isOver && !isDone && nowMs >= endMs) {
-            warn("leaves, although no engine has stored that; " + ended.size() + " ends are not reported");
+            warn("leaves, although no engine has stored its departure; " + ended.size() + " ends are not reported");
         }
         isOver = isDone || nowMs >= endMs;
         return endMs;

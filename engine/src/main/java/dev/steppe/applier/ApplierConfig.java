@@ -33,8 +33,9 @@ public record ApplierConfig(int plansMax, int rowsMax, int bytesMax, int entries
         /** Refuses negative numbers, and a limit without a window. */
         public Closing {
             if (refusalsMax < 0 || windowMs < Math.min(1, refusalsMax)) {
-                throw new IllegalArgumentException("refusalsMax must not be negative, and windowMs above 0 if it is: "
-                        + refusalsMax + ", " + windowMs);
+                throw new IllegalArgumentException(
+                        "refusalsMax must not be negative, and a limit above 0 needs a positive windowMs: "
+                                + refusalsMax + ", " + windowMs);
             }
         }
     }
@@ -52,8 +53,8 @@ public record ApplierConfig(int plansMax, int rowsMax, int bytesMax, int entries
     /** Refuses limits below 1. */
     public ApplierConfig {
         if (plansMax < 1 || rowsMax < 1 || bytesMax < 1 || entriesMax < 1) {
-            throw new IllegalArgumentException("at least one plan, row, byte and entry: " + plansMax + ", " + rowsMax
-                    + ", " + bytesMax + ", " + entriesMax);
+            throw new IllegalArgumentException("plansMax, rowsMax, bytesMax and entriesMax must be positive: "
+                    + plansMax + ", " + rowsMax + ", " + bytesMax + ", " + entriesMax);
         }
     }
 

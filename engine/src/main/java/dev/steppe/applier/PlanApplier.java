@@ -55,7 +55,7 @@ public final class PlanApplier {
      */
     public void changeTerm(long newTerm, long sequenceBase) {
         if (newTerm < term) {
-            throw Invariant.broken("the term went back: new, old", newTerm, term);
+            throw Invariant.broken("the applier's term decreased: new, old", newTerm, term);
         }
         for (PlanEntry entry : proposed) {
             respondToAll(entry, new PlanAnswer.Unknown());
@@ -149,7 +149,8 @@ public final class PlanApplier {
                 return entry;
             }
         }
-        throw Invariant.broken("an entry was answered that was not proposed, or twice: term, sequence", term, sequence);
+        throw Invariant.broken(
+                "an outcome arrived twice, or for an entry that was never proposed: term, sequence", term, sequence);
     }
 
     private void respondToAll(PlanEntry entry, PlanAnswer response) {
@@ -161,7 +162,7 @@ public final class PlanApplier {
     private void respond(PlanEntry entry, CommandOutcome.PlansJudged judged, StateView view) {
         if (judged.plans().size() != entry.planCount()) {
             throw Invariant.broken(
-                    "not one answer for each plan: answers, plans",
+                    "an entry's outcome does not have one verdict for each plan: verdicts, plans",
                     judged.plans().size(),
                     entry.planCount());
         }
@@ -169,7 +170,10 @@ public final class PlanApplier {
             Numbered numbered = entry.plans().get(i);
             PlanOutcome outcome = judged.plans().get(i);
             if (outcome.sequence() != numbered.sequence()) {
-                throw Invariant.broken("answers out of order: sequence", outcome.sequence(), numbered.sequence());
+                throw Invariant.broken(
+                        "the verdicts of an entry are out of order: sequence, expected sequence",
+                        outcome.sequence(),
+                        numbered.sequence());
             }
             if (refusals.isEnabled()) {
                 trackRefusals(numbered.plan(), outcome, view);

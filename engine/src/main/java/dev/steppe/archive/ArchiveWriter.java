@@ -54,8 +54,8 @@ final class ArchiveWriter {
             giveUp(e.toString());
             Archive.delete(folder); // A file that did not fit must not take the space of the log.
         } catch (LinkageError | AssertionError e) {
-            throw new OperatingFault("history is to be kept, and the library for that is not on the class path or lacks"
-                    + " its flags or a JDK: add net.openhft:chronicle-map, or keep no history (" + e + ")");
+            throw new OperatingFault("keeping history needs Chronicle Map, which is not on the class path or lacks"
+                    + " its JVM flags or a JDK: add net.openhft:chronicle-map, or keep no history (" + e + ")");
         }
     }
 

@@ -121,7 +121,7 @@ final class RowCodec {
             case ABSENT -> null;
             case TEXT -> takeText(in, bytes);
             case COMPACT -> PlacementCodecs.TASK_STATES_ROW.take(in);
-            default -> throw MalformedBytes.unsupported("task states have the form " + form);
+            default -> throw MalformedBytes.unsupported("archived task states have the unknown form " + form);
         };
     }
 

@@ -13,7 +13,8 @@ public final class CapacityArithmetic {
     /** The free amount after {@code amount} is reserved, which must be free. */
     public static int take(int free, int amount) {
         if (amount < 0 || amount > free) {
-            throw Invariant.broken("given away more than is free: amount, free", amount, free);
+            throw Invariant.broken(
+                    "a reserved amount is negative or exceeds the free capacity: amount, free", amount, free);
         }
         return free - amount;
     }
@@ -33,7 +34,11 @@ public final class CapacityArithmetic {
     public static int giveBack(int free, int amount, int capacity) {
         long after = (long) free + amount;
         if (amount < 0 || after > capacity) {
-            throw Invariant.broken("more came back than was held: amount, free, capacity", amount, free, capacity);
+            throw Invariant.broken(
+                    "a released amount is negative or exceeds the used capacity: amount, free, capacity",
+                    amount,
+                    free,
+                    capacity);
         }
         return (int) after;
     }

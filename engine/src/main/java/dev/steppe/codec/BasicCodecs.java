@@ -26,7 +26,7 @@ public final class BasicCodecs {
                 String namespace = in.text();
                 String id = in.text();
                 if (namespace.isEmpty() || id.isEmpty()) {
-                    throw new MalformedBytes("a job without namespace or id before byte " + in.offset());
+                    throw new MalformedBytes("a job key lacks its namespace or id, before byte " + in.offset());
                 }
                 return new JobKey(namespace, id);
             });
@@ -40,7 +40,7 @@ public final class BasicCodecs {
                 int memoryMb = in.number();
                 int diskMb = in.number();
                 if (cpuMhz < 0 || memoryMb < 0 || diskMb < 0) {
-                    throw new MalformedBytes("negative resources before byte " + in.offset());
+                    throw new MalformedBytes("resources are negative, before byte " + in.offset());
                 }
                 return new Resources(cpuMhz, memoryMb, diskMb);
             });

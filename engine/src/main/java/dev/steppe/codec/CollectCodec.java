@@ -53,7 +53,7 @@ final class CollectCodec {
                 BasicCodecs.TEXTS.take(in),
                 FIELDS.take(in));
         if (command.fields().isEmpty()) {
-            throw new MalformedBytes("a collection without fields has the form for fields");
+            throw new MalformedBytes("a Collect command is encoded in the form with fields, but has none");
         }
         return command;
     }

@@ -418,7 +418,8 @@ public final class CommandFormats {
     static CommandFormat<?> of(Command command) {
         CommandFormat<?> format = BY_TYPE.get(command.getClass());
         if (format == null) {
-            throw Invariant.broken("no format for", command.getClass().getName());
+            throw Invariant.broken(
+                    "a command type has no wire format", command.getClass().getName());
         }
         return format;
     }
@@ -451,14 +452,16 @@ public final class CommandFormats {
     /** Lets {@code taker} read the {@code RareCommand} of this code, which may be an old form of its command. */
     private static void read(int code, ValueCodec.Taker<? extends Command> taker) {
         if (RARE_BY_CODE.put(code, taker) != null) {
-            throw Invariant.broken("two commands have the code", code);
+            throw Invariant.broken("two command types have the same code: code", code);
         }
     }
 
     private static void putRare(Command command, ValueWriter out) {
         ValueCodec.Putter<Command> putter = RARE_BY_TYPE.get(command.getClass());
         if (putter == null) {
-            throw Invariant.broken("not a rare command", command.getClass().getName());
+            throw Invariant.broken(
+                    "a command type cannot be encoded as a RareCommand",
+                    command.getClass().getName());
         }
         putter.put(command, out);
     }
@@ -482,7 +485,7 @@ public final class CommandFormats {
     private static Command takeRare(int code, WireReader in) throws MalformedBytes {
         ValueCodec.Taker<? extends Command> taker = RARE_BY_CODE.get(code);
         if (taker == null) {
-            throw MalformedBytes.unsupported("no rare command has the code " + code);
+            throw MalformedBytes.unsupported("a RareCommand has the unknown code " + code);
         }
         return taker.take(in);
     }

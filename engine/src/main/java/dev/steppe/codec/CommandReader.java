@@ -59,7 +59,7 @@ final class CommandReader {
             case MoveRolloutDecoder.TEMPLATE_ID -> moveRollout(cursor, buffer, offset);
             case CollectDecoder.TEMPLATE_ID -> CollectCodec.decode(cursor, buffer, offset);
             case RareCommandDecoder.TEMPLATE_ID -> rareCommand(cursor, buffer, offset);
-            default -> throw MalformedBytes.unsupported("no command has the template " + templateId);
+            default -> throw MalformedBytes.unsupported("a command has the unknown template id " + templateId);
         };
     }
 
@@ -161,7 +161,7 @@ final class CommandReader {
         List<String> regions = cursor.texts(message);
         cursor.end(message);
         if (!regions.contains(region)) {
-            throw new MalformedBytes("a region outside the list of its rollout");
+            throw new MalformedBytes("a rollout's list of regions lacks the command's region");
         }
         return new StageJob(
                 job,

@@ -184,7 +184,7 @@ final class CompactPlanCodec {
             insert(rest, plans, buffer);
         }
         if (last.conclusion == 0) {
-            throw new MalformedBytes("a compact entry whose plans conclude nothing");
+            throw new MalformedBytes("no plan of a compact entry concludes its evaluation");
         }
         return new CommitPlans(term, plans.build());
     }
@@ -195,7 +195,8 @@ final class CompactPlanCodec {
     private long takeConclusion() throws MalformedBytes {
         last.conclusion += reader.var();
         if (last.conclusion == 0) {
-            throw new MalformedBytes("a plan concludes nothing before byte " + reader.offset());
+            throw new MalformedBytes("a plan is marked as concluding its evaluation, but its index is 0, before byte "
+                    + reader.offset());
         }
         return last.conclusion;
     }
@@ -203,16 +204,18 @@ final class CompactPlanCodec {
     private void insert(List<Other> rest, PlanColumns.Builder plans, DirectBuffer buffer) throws MalformedBytes {
         int lengthBytes = reader.restBytes();
         if (nested.open(buffer, reader.offset(), lengthBytes) != CommitPlansDecoder.TEMPLATE_ID) {
-            throw new MalformedBytes("other plans have another form at byte " + reader.offset());
+            throw new MalformedBytes(
+                    "the non-compact plans of an entry are not a CommitPlans message, at byte " + reader.offset());
         }
         CommitPlans others = classic.decode(nested, buffer, reader.offset());
         if (others.term() != 0 || others.plans().size() != rest.size()) {
-            throw new MalformedBytes(others.plans().size() + " other plans instead of " + rest.size());
+            throw new MalformedBytes(
+                    others.plans().size() + " non-compact plans follow, but the entry announces " + rest.size());
         }
         for (int i = 0; i < rest.size(); i++) {
             Numbered numbered = others.plans().get(i);
             if (isPlain(numbered.plan())) {
-                throw new MalformedBytes("a plain plan is among the others");
+                throw new MalformedBytes("a plan that has a compact form is among the non-compact plans");
             }
             Plan plan = numbered.plan().concludingAt(rest.get(i).conclusion());
             plans.set(rest.get(i).place(), new Numbered(numbered.sequence(), plan));
@@ -224,7 +227,7 @@ final class CompactPlanCodec {
         long evalIndex = last.evalIndex + reader.var();
         long number = reader.var();
         if (number < 0 || number >= 1 << ID_BITS || evalIndex >>> (Long.SIZE - ID_BITS) != 0) {
-            throw new MalformedBytes("an evaluation id of too many bits before byte " + reader.offset());
+            throw new MalformedBytes("an evaluation id is out of range, before byte " + reader.offset());
         }
         long jobCreateIndex = evalIndex + reader.var();
         long jobVersion = reader.var();
@@ -275,7 +278,7 @@ final class CompactPlanCodec {
 
     private int number(long value) throws MalformedBytes {
         if (value != (int) value) {
-            throw new MalformedBytes("a number of more than 32 bits before byte " + reader.offset());
+            throw new MalformedBytes("a number exceeds 32 bits, before byte " + reader.offset());
         }
         return (int) value;
     }

@@ -19,7 +19,7 @@ record DefaultValueCodec<T>(ValueCodec<T> others, T defaultValue) implements Val
         }
         T value = others.take(in);
         if (value.equals(defaultValue)) {
-            throw new MalformedBytes("what is usual is written out before byte " + in.offset());
+            throw new MalformedBytes("default values must be omitted, but one is written before byte " + in.offset());
         }
         return value;
     }

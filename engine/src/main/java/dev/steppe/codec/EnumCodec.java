@@ -251,7 +251,7 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
     short code(E constant) {
         int code = byCode.indexOf(constant);
         if (code < 0) {
-            throw Invariant.broken("constant without a code", constant.name());
+            throw Invariant.broken("an enum constant has no wire code", constant.name());
         }
         return (short) code;
     }

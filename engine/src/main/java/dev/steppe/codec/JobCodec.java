@@ -98,7 +98,7 @@ public final class JobCodec {
         try {
             digest.digest(sum.array(), 0, sum.capacity());
         } catch (DigestException e) {
-            throw Invariant.broken("a digest is longer than it says", e.toString());
+            throw Invariant.broken("a SHA-256 digest does not fit its buffer", e.toString());
         }
         return sum.getLong(0);
     }
@@ -108,7 +108,7 @@ public final class JobCodec {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             // Every Java platform must provide it.
-            throw Invariant.broken("the platform lacks a digest", e.toString());
+            throw Invariant.broken("this JVM lacks SHA-256", e.toString());
         }
     }
 }

@@ -64,7 +64,8 @@ final class MetaCodec implements ValueCodec<Meta> {
     private static int labelCount(int head, WireReader in) throws MalformedBytes {
         int count = head < 0 ? -1 - head : head;
         if (count > in.restBytes() / 2) {
-            throw new MalformedBytes("a count of " + head + " before byte " + in.offset());
+            throw new MalformedBytes(
+                    "a count of " + head + " exceeds the bytes that remain for labels, before byte " + in.offset());
         }
         return count;
     }

@@ -163,7 +163,7 @@ public final class NodeCodecs {
         String id = in.text();
         String datacenter = in.text();
         if (id.isEmpty() || datacenter.isEmpty()) {
-            throw new MalformedBytes("a node without id or datacenter before byte " + in.offset());
+            throw new MalformedBytes("a node lacks its id or datacenter, before byte " + in.offset());
         }
         return new Node(
                 id,

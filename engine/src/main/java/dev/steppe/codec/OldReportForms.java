@@ -184,7 +184,8 @@ public final class OldReportForms {
                 cursor.value(message, HistoryCodecs.REPORTED, Collections.nCopies(rowCount, History.Tasks.UNHEARD));
         cursor.end(message);
         if (tasks.size() != rowCount) {
-            throw new MalformedBytes("tasks of " + tasks.size() + " allocations in " + rowCount + " reports");
+            throw new MalformedBytes(
+                    "an entry has the tasks of " + tasks.size() + " allocations, but " + rowCount + " reports");
         }
         for (int i = 0; i < rowCount; i++) {
             ReportItem item = items.get(i);

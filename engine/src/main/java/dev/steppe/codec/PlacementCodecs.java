@@ -126,7 +126,8 @@ public final class PlacementCodecs {
                         Blockage.Since since =
                                 marker.isEmpty() ? Blockage.Since.UNKNOWN : new Blockage.Since(in.var(), in.var());
                         if (!marker.equals(since.equals(Blockage.Since.UNKNOWN) ? "" : AGE_FOLLOWS)) {
-                            throw new MalformedBytes("a blockage with a wrong age before byte " + in.offset());
+                            throw new MalformedBytes(
+                                    "a blockage has an invalid marker for its age, before byte " + in.offset());
                         }
                         return new Blockage(classes, escaped, missing, BasicCodecs.RESOURCES.take(in), since);
                     })
@@ -273,7 +274,8 @@ public final class PlacementCodecs {
     private static NamedAmounts takeAmounts(WireReader in) throws MalformedBytes {
         SortedMap<String, Long> amounts = AMOUNTS.take(in);
         if (amounts.size() > AmountRules.NAMES_MAX || amounts.containsValue(0L)) {
-            throw new MalformedBytes("named amounts are too many or 0 before byte " + in.offset());
+            throw new MalformedBytes(
+                    "there are too many named amounts, or one of them is 0, before byte " + in.offset());
         }
         return NamedAmounts.of(amounts);
     }

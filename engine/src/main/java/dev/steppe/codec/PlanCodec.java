@@ -223,7 +223,8 @@ final class PlanCodec {
         cursor.end(decoder);
         words.allUsed();
         if (extras.size() != rowCount) {
-            throw new MalformedBytes("extras of " + extras.size() + " plans for " + rowCount);
+            throw new MalformedBytes(
+                    "an entry has the extras of " + extras.size() + " plans, but " + rowCount + " plans");
         }
         for (int i = 0; i < rowCount; i++) {
             Numbered plain = plans.get(i);
@@ -290,7 +291,7 @@ final class PlanCodec {
             PlaceException exception = null;
             if (otherVersion || replaces) {
                 if (exceptionIndex == exceptions.size()) {
-                    throw new MalformedBytes("place " + i + " of a plan lacks its exception");
+                    throw new MalformedBytes("placement " + i + " of a plan lacks its row of exceptions");
                 }
                 exception = exceptions.get(exceptionIndex++);
                 check(exception, otherVersion, replaces, basis);
@@ -301,7 +302,7 @@ final class PlanCodec {
                     .previous(exception != null && replaces ? exception.previous() : null);
         }
         if (exceptionIndex != exceptions.size()) {
-            throw new MalformedBytes("an exception without its place in a plan");
+            throw new MalformedBytes("a plan has a row of exceptions that no placement uses");
         }
         return places.build();
     }
@@ -310,11 +311,13 @@ final class PlanCodec {
     private static void check(PlaceException exception, boolean otherVersion, boolean replaces, Basis basis)
             throws MalformedBytes {
         if (otherVersion ? exception.jobVersion() == basis.jobVersion() : exception.jobVersion() != 0) {
-            throw new MalformedBytes("job version " + exception.jobVersion() + " in an exception of a plan");
+            throw new MalformedBytes("job version " + exception.jobVersion()
+                    + " in a row of exceptions contradicts the placement's flags");
         }
         if (!replaces
                 && (exception.previous().term() != 0 || exception.previous().sequence() != 0)) {
-            throw new MalformedBytes("a replaced allocation in an exception that replaces none");
+            throw new MalformedBytes(
+                    "a row of exceptions names a replaced allocation, but the placement replaces none");
         }
     }
 

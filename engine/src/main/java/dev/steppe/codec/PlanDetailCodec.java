@@ -127,7 +127,7 @@ record PlanDetailCodec(
             whole.add(plan.withNodeSpecs(INDEXES.take(in)));
         }
         if (!hasNodeSpecs(whole)) {
-            throw new MalformedBytes("node specs of plans that say nothing");
+            throw new MalformedBytes("the node specs of the plans are empty, and must be omitted");
         }
         return whole;
     }
@@ -242,10 +242,10 @@ record PlanDetailCodec(
             return;
         }
         if (extras.size() != rows.size()) {
-            throw new MalformedBytes(extras.size() + " extras for " + rows.size() + " rows of a plan");
+            throw new MalformedBytes("a plan has " + extras.size() + " extras for " + rows.size() + " rows");
         }
         if (unlessAll(defaultValue, extras).isEmpty()) {
-            throw new MalformedBytes("extras of a plan that say nothing");
+            throw new MalformedBytes("the extras of a plan have only default values, and must be omitted");
         }
     }
 

@@ -185,7 +185,7 @@ public final class RolloutCodecs {
         String region = in.text();
         List<String> regions = BasicCodecs.TEXTS.take(in);
         if (!regions.contains(region)) {
-            throw new MalformedBytes("a region outside the list of its rollout before byte " + in.offset());
+            throw new MalformedBytes("a rollout's list of regions lacks its own region, before byte " + in.offset());
         }
         String rolloutId = in.text();
         StrategyCodec.Head head = StrategyCodec.takeHead(in, HAS_FORMER_REGIONS | HAS_STATUS_TIME | HAS_HISTORY);

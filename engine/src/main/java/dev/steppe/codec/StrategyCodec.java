@@ -65,7 +65,7 @@ final class StrategyCodec {
                 EnumCodec.APPROVAL.take(in),
                 EnumCodec.COMMIT.take(in));
         if (strategy.isBasic()) {
-            throw new MalformedBytes("what is usual is written out before byte " + in.offset());
+            throw new MalformedBytes("default values must be omitted, but one is written before byte " + in.offset());
         }
         return strategy;
     }

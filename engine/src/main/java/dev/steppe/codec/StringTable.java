@@ -36,7 +36,7 @@ final class StringTable {
     int placeOf(String word) {
         int place = words.positionOf(word);
         if (place == WordIndex.ABSENT) {
-            throw Invariant.broken("a word that was not noted", word);
+            throw Invariant.broken("a string is missing from the entry's string table", word);
         }
         return place;
     }
@@ -44,14 +44,16 @@ final class StringTable {
     /** Reading: adds the next string; refuses one that is there. */
     void noteNew(String word) throws MalformedBytes {
         if (words.addIfAbsent(word) != WordIndex.ABSENT) {
-            throw new MalformedBytes("word " + words.count() + " of an entry stands twice");
+            throw new MalformedBytes("string " + words.count() + " of an entry's string table is a duplicate");
         }
     }
 
     /** Reading: the string at {@code place}; refuses one that is used before an earlier string of the table. */
     String use(int place) throws MalformedBytes {
         if (place >= words.count() || place > usedCount) {
-            throw new MalformedBytes("word " + place + " of " + words.count() + " is used after " + usedCount);
+            throw new MalformedBytes("string " + place + " of " + words.count()
+                    + " in an entry's string table is out of range, or is used too early: only " + usedCount
+                    + " were used before");
         }
         usedCount = Math.max(usedCount, place + 1);
         return words.word(place);
@@ -60,7 +62,7 @@ final class StringTable {
     /** Reading: refuses unused strings. */
     void allUsed() throws MalformedBytes {
         if (usedCount != words.count()) {
-            throw new MalformedBytes((words.count() - usedCount) + " words of an entry are not used");
+            throw new MalformedBytes((words.count() - usedCount) + " strings of an entry's string table are not used");
         }
     }
 }

@@ -162,7 +162,8 @@ final class SubmissionsCodec {
         int begin = reader.number();
         int end = reader.number();
         if (begin < 0 || end < 0 || end > lengthBefore - begin) {
-            throw new MalformedBytes("a job has too much of the one before, before byte " + reader.offset());
+            throw new MalformedBytes(
+                    "a job shares more bytes with the previous job than that job has, before byte " + reader.offset());
         }
         int middleBytes = reader.count(1);
         int lengthBytes = begin + middleBytes + end;
@@ -171,7 +172,8 @@ final class SubmissionsCodec {
         reader.copy(bytes.byteArray(), begin, middleBytes);
         System.arraycopy(bytesBefore.byteArray(), lengthBefore - end, bytes.byteArray(), lengthBytes - end, end);
         if (begin != commonBegin(lengthBytes) || end != commonEnd(lengthBytes, begin, end)) {
-            throw new MalformedBytes("a job repeats the one before, before byte " + reader.offset());
+            throw new MalformedBytes(
+                    "a job repeats bytes that it must share with the previous job, before byte " + reader.offset());
         }
         Job job = templates.take(key, name, bytes, lengthBytes, jobReader);
         noteHash(job, lengthBytes);

@@ -83,7 +83,7 @@ final class WireCursor {
                     "rows at byte " + at + " have " + blockBytes + " bytes instead of " + rowBlockBytes);
         }
         if (rowCount > ROWS_MAX) {
-            throw new MalformedBytes(rowCount + " rows at byte " + at);
+            throw new MalformedBytes("a group has too many rows, " + rowCount + ", at byte " + at);
         }
         need(at + GROUP_HEADER_BYTES, rowCount * rowBlockBytes);
         return rowCount;
@@ -92,7 +92,7 @@ final class WireCursor {
     /** Checks a count before it is written; the callers' limits are far lower. */
     static int rowCount(int rowCount) {
         if (rowCount > ROWS_MAX) {
-            throw Invariant.broken("rows of a group: asked, most", rowCount, ROWS_MAX);
+            throw Invariant.broken("a group has too many rows to be encoded: rows, limit", rowCount, ROWS_MAX);
         }
         return rowCount;
     }
@@ -130,7 +130,7 @@ final class WireCursor {
     /** Builds a job key; refuses empty parts. */
     static JobKey jobKey(String namespace, String id) throws MalformedBytes {
         if (namespace.isEmpty() || id.isEmpty()) {
-            throw new MalformedBytes("a job without namespace or id");
+            throw new MalformedBytes("a job key lacks its namespace or id");
         }
         return new JobKey(namespace, id);
     }
@@ -194,7 +194,8 @@ final class WireCursor {
         }
         T value = value(message, valueCodec);
         if (value.equals(defaultValue)) {
-            throw new MalformedBytes("what is usual is written out before byte " + message.limit());
+            throw new MalformedBytes(
+                    "default values must be omitted, but one is written before byte " + message.limit());
         }
         return value;
     }
@@ -220,7 +221,8 @@ final class WireCursor {
         }
         int length = buffer.getInt(at, ByteOrder.LITTLE_ENDIAN);
         if (length < 0 || length > end - at - TEXT_LENGTH_BYTES) {
-            throw new MalformedBytes("a length of " + Integer.toUnsignedString(length) + " at byte " + at);
+            throw new MalformedBytes(
+                    "a length of " + Integer.toUnsignedString(length) + " exceeds the remaining bytes, at byte " + at);
         }
         return length;
     }

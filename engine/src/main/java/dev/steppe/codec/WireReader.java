@@ -91,7 +91,7 @@ public class WireReader {
     public boolean flag() throws MalformedBytes {
         int value = u8();
         if (value > 1) {
-            throw new MalformedBytes("a flag of " + value + " before byte " + atOffset);
+            throw new MalformedBytes("a flag is " + value + " instead of 0 or 1, before byte " + atOffset);
         }
         return value == 1;
     }
@@ -119,7 +119,7 @@ public class WireReader {
             part = u8();
             boolean isTooLong = part == 0 || (shift == 63 && part > 1);
             if (isTooLong) {
-                throw new MalformedBytes("a number of too many bytes before byte " + atOffset);
+                throw new MalformedBytes("a variable-length number has too many bytes, before byte " + atOffset);
             }
             value |= (long) (part & 0x7f) << shift;
         }
@@ -130,7 +130,7 @@ public class WireReader {
     public int number() throws MalformedBytes {
         long value = var();
         if (value != (int) value) {
-            throw new MalformedBytes("a number of more than 32 bits before byte " + atOffset);
+            throw new MalformedBytes("a number exceeds 32 bits, before byte " + atOffset);
         }
         return (int) value;
     }
@@ -139,7 +139,8 @@ public class WireReader {
     public int count(int rowMinBytes) throws MalformedBytes {
         long count = var();
         if (count < 0 || count > endOffset - atOffset || count * rowMinBytes > endOffset - atOffset) {
-            throw new MalformedBytes("a count of " + count + " before byte " + atOffset);
+            throw new MalformedBytes(
+                    "a count of " + count + " is negative or exceeds the remaining bytes, before byte " + atOffset);
         }
         return (int) count;
     }
@@ -222,7 +223,8 @@ public class WireReader {
                 return word;
             }
         }
-        throw MalformedBytes.unsupported("no " + words.getSimpleName() + " is called so before byte " + atOffset);
+        throw MalformedBytes.unsupported(
+                "a name is unknown for " + words.getSimpleName() + ", before byte " + atOffset);
     }
 
     /** The next {@link ValueWriter#job}. */
@@ -249,7 +251,8 @@ public class WireReader {
     public int nestedBytes() throws MalformedBytes {
         int lengthBytes = i32();
         if (lengthBytes < 0 || lengthBytes > endOffset - atOffset) {
-            throw new MalformedBytes("a length of " + lengthBytes + " before byte " + atOffset);
+            throw new MalformedBytes("a length of " + lengthBytes
+                    + " is negative or exceeds the remaining bytes, before byte " + atOffset);
         }
         return lengthBytes;
     }

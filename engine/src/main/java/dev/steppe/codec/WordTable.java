@@ -48,7 +48,8 @@ final class WordTable {
         }
         String word = code == NEW ? takeNew(in) : earlier(code, in);
         if (word.hashCode() == latest.hashCode() && word.equals(latest)) {
-            throw new MalformedBytes("the name before is written out before byte " + in.offset());
+            throw new MalformedBytes(
+                    "a name equals the previous name, but is not encoded as a repetition, before byte " + in.offset());
         }
         latest = word;
         return word;
@@ -61,7 +62,8 @@ final class WordTable {
 
     private String earlier(long code, WireReader in) throws MalformedBytes {
         if (code < 0 || code > words.count()) {
-            throw new MalformedBytes("name " + code + " of " + words.count() + " before byte " + in.offset());
+            throw new MalformedBytes("a reference to name " + code + " is outside the table of " + words.count()
+                    + " names, before byte " + in.offset());
         }
         return words.word(words.count() - (int) code);
     }
@@ -70,14 +72,18 @@ final class WordTable {
         long commonChars = in.var();
         String before = lastNew();
         if (commonChars < 0 || commonChars > before.length()) {
-            throw new MalformedBytes("a name begins like another before byte " + in.offset());
+            throw new MalformedBytes(
+                    "the prefix that a name shares with the previous name has an invalid length, before byte "
+                            + in.offset());
         }
         spelling.setLength((int) commonChars);
         in.appendText(spelling);
         String word = spelling.toString();
         if (commonChars != commonChars(before, word, (int) commonChars)
                 || words.addIfAbsent(word) != WordIndex.ABSENT) {
-            throw new MalformedBytes("a name is written out before byte " + in.offset());
+            throw new MalformedBytes(
+                    "a name is spelled out although it, or a longer prefix of it, is known, before byte "
+                            + in.offset());
         }
         return word;
     }

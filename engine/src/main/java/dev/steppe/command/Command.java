@@ -68,7 +68,8 @@ public sealed interface Command {
     /** A copy of the command with other {@link #options}. */
     @Internal
     default Command withOptions(Fields options) {
-        throw Invariant.broken("a command without options", getClass().getSimpleName());
+        throw Invariant.broken(
+                "options were set on a command type that has none", getClass().getSimpleName());
     }
 
     /** The first field of the command or its items that a region at {@code level} does not accept; null if none. */

@@ -31,7 +31,7 @@ final class AllocationRows {
     static AllocationEdit named(EntryTx entry, AllocationId id) {
         AllocationEdit row = entry.state().editAllocation(id);
         if (row == null) {
-            throw Invariant.broken("a verified plan names an allocation that is not there", id.toString());
+            throw Invariant.broken("a verified plan names an allocation that does not exist", id.toString());
         }
         return row;
     }

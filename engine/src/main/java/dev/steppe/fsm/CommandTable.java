@@ -58,7 +58,7 @@ public final class CommandTable {
                     .grantedBy(TokenRules::scale)
                     .appliedWith(JobRecords::scale),
             row(CommandFormats.RECORD_SCALING_EVENT, Role.OPERATOR)
-                    .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
+                    .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "record a scaling event")
                     .appliedBy(JobRecords::recordEvent),
             row(CommandFormats.REVERT_JOB, Role.JOB_OWNER)
                     .admittedByJobPolicy()
@@ -66,7 +66,7 @@ public final class CommandTable {
                     .appliedWith((handlers, entry, command) -> handlers.versions.revert(entry, command)),
             row(CommandFormats.TAG_VERSION, Role.JOB_OWNER).appliedBy(VersionCommands::tag),
             row(CommandFormats.MARK_VERSION, Role.JOB_OWNER)
-                    .since(ApplyRule.OPERATORS_MARK_VERSIONS, "do that")
+                    .since(ApplyRule.OPERATORS_MARK_VERSIONS, "mark a version as stable or unstable")
                     .appliedBy(VersionCommands::mark),
             row(CommandFormats.EVALUATE_JOB, Role.JOB_OWNER)
                     .grantedBy(Capability.EVALUATE_JOB, command -> command.job().namespace())
@@ -94,10 +94,10 @@ public final class CommandTable {
                     .admittedByJobPolicy()
                     .appliedBy(PipelineCommands::resume),
             row(CommandFormats.FORGET_OUTCOMES, Role.LEADER)
-                    .since(ApplyRule.RUNS_HAVE_OUTCOMES, "do that")
+                    .since(ApplyRule.RUNS_HAVE_OUTCOMES, "forget the outcomes of jobs")
                     .appliedBy(RunEnds::forget),
             row(CommandFormats.SETTLE_DEPENDENCIES, Role.LEADER)
-                    .since(ApplyRule.JOBS_HAVE_GATES, "do that")
+                    .since(ApplyRule.JOBS_HAVE_GATES, "settle the dependencies of jobs")
                     .appliedBy(PipelineCommands::settle),
             row(CommandFormats.ADOPT_JOBS, Role.OPERATOR)
                     .admittedByJobPolicy()
@@ -111,7 +111,7 @@ public final class CommandTable {
                     .appliedBy(Adoption::apply),
             // Evaluations, plans and allocations
             row(CommandFormats.TIME_OUT_ALLOCATIONS, Role.LEADER)
-                    .since(ApplyRule.SERVERS_ENFORCE_TIME_LIMITS, "do that")
+                    .since(ApplyRule.SERVERS_ENFORCE_TIME_LIMITS, "enforce time limits on its servers")
                     .appliedBy(TimeLimits::apply),
             row(CommandFormats.CREATE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::create),
             row(CommandFormats.CONCLUDE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::conclude),
@@ -153,10 +153,13 @@ public final class CommandTable {
             row(CommandFormats.STAGE_JOB, Role.REGION)
                     .admittedByJobPolicy()
                     .refusingOldFields()
-                    .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategy)
+                    .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "use this rollout strategy", CommandRules::hasStrategy)
                     .appliedWith((handlers, entry, command) -> handlers.rollouts.stage(entry, command)),
             row(CommandFormats.MOVE_ROLLOUT, Role.REGION)
-                    .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategyVerb)
+                    .since(
+                            ApplyRule.ROLLOUTS_HAVE_STRATEGIES,
+                            "complete, pause, resume or drop its part of a rollout",
+                            CommandRules::hasStrategyVerb)
                     .appliedBy(RolloutCommands::move),
             row(CommandFormats.STOP_GLOBALLY, Role.REGION)
                     .since(ApplyRule.STOPS_GLOBALLY, "stop a job for another region")
@@ -189,7 +192,7 @@ public final class CommandTable {
                     .appliedBy(DrainCommands::finish),
             row(CommandFormats.PURGE_NODE, Role.OPERATOR)
                     .grantedBy(Capability.NODE_WRITE)
-                    .since(ApplyRule.OPERATORS_PURGE_NODES, "do that")
+                    .since(ApplyRule.OPERATORS_PURGE_NODES, "purge nodes")
                     .validatedBy((command, context) -> CommandRules.knownNodes(List.of(command.nodeId()), context))
                     .appliedBy(NodeCommands::purge),
             // Settings and stored values
@@ -203,7 +206,7 @@ public final class CommandTable {
                     .appliedBy(NodePools::put),
             row(CommandFormats.DROP_NODE_POOL, Role.OPERATOR)
                     .grantedBy(Capability.NODE_POOL_DELETE, Command.DropNodePool::name)
-                    .since(ApplyRule.KEEPS_KEY_VALUES, "do that")
+                    .since(ApplyRule.KEEPS_KEY_VALUES, "delete node pools")
                     .appliedBy(NodePools::drop),
             row(CommandFormats.PUT_VOLUME, Role.OPERATOR)
                     .grantedBy(TokenRules::putVolume)
@@ -213,17 +216,17 @@ public final class CommandTable {
                     .appliedBy(SettingCommands::dropVolume),
             row(CommandFormats.WRITE_KEY_VALUES, Role.OPERATOR)
                     .grantedBy(TokenRules::keyValues)
-                    .since(ApplyRule.KEEPS_KEY_VALUES, "do that")
+                    .since(ApplyRule.KEEPS_KEY_VALUES, "store key-values")
                     .validatedBy(CommandRules::keyValues)
                     .scopedBy(CommandRules::ownTaskStates)
                     .appliedBy(KeyValueCommands::write),
             row(CommandFormats.WITH_KEY_VALUES, Role.OPERATOR)
                     .grantedBy(TokenRules::withKeyValues)
-                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
+                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "commit a command together with key-values")
                     .validatedBy(CommandRules::withKeyValues)
                     .appliedWith(KeyValueCommands::writeWith),
             row(CommandFormats.CHANGE_VARIABLE, Role.OPERATOR)
-                    .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
+                    .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "change or lock a variable in one step")
                     .appliedBy(KeyValueCommands::changeVariable),
             row(CommandFormats.DECLARE_NAMESPACES, Role.LEADER)
                     .since(ApplyRule.JOBS_PASS_ADMISSION, "declare namespaces")
@@ -251,7 +254,7 @@ public final class CommandTable {
     static CommandType<?> of(Class<?> type) {
         CommandType<?> row = ROWS.get(type);
         if (row == null) {
-            throw Invariant.broken("no row for the command", type.getName());
+            throw Invariant.broken("the command table has no row for a command type", type.getName());
         }
         return row;
     }
@@ -260,7 +263,9 @@ public final class CommandTable {
         Map<Class<?>, CommandType<?>> byType = new HashMap<>(); // look-up only, never iterated
         for (CommandType<?> row : rows) {
             if (byType.put(row.type(), row) != null) {
-                throw Invariant.broken("two rows for the command", row.type().getName());
+                throw Invariant.broken(
+                        "a table of commands has two rows for one command type",
+                        row.type().getName());
             }
         }
         return byType;

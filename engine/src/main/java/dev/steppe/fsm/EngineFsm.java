@@ -171,7 +171,8 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
     public SnapshotImage capture() {
         StateView view = store.view();
         if (view.stateHash() != stateHash()) {
-            throw Invariant.broken("captured before what was applied was published: index", view.index());
+            throw Invariant.broken(
+                    "a snapshot was captured before the applied state was published: index", view.index());
         }
         return imageOf(view);
     }

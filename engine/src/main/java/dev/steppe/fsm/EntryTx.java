@@ -375,7 +375,7 @@ final class EntryTx implements ApplyTx {
 
     private long nextId(int place) {
         if (place >= IDS_MAX) {
-            throw Invariant.broken("an entry gave away more ids than it has: index, ids", index, place);
+            throw Invariant.broken("an entry assigned more ids than one entry may: index, ids", index, place);
         }
         return Evaluation.idAt(index, place);
     }

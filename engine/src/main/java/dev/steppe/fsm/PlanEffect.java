@@ -121,7 +121,7 @@ final class PlanEffect {
         }
         Evaluation evaluation = entry.state().evaluation(plan.evalId());
         if (evaluation == null) {
-            throw Invariant.broken("a verified plan answers an evaluation that is not there: id", plan.evalId());
+            throw Invariant.broken("a verified plan is for an evaluation that does not exist: id", plan.evalId());
         }
         List<Plan.FollowUp> wanted = plan.followUps();
         for (int i = 0; i < wanted.size(); i++) {
@@ -489,7 +489,7 @@ final class PlanEffect {
         JobVersion now = job;
         if (now == null) {
             throw Invariant.broken(
-                    "a verified plan does more than stop a job that is gone",
+                    "a verified plan for a removed job does more than stop allocations",
                     plan.job().toString());
         }
         return now;
@@ -514,7 +514,7 @@ final class PlanEffect {
         JobVersion row = entry.state().jobVersion(plan.job(), version);
         if (row == null) {
             throw Invariant.broken(
-                    "a verified plan names a version that is not there: " + version,
+                    "a verified plan names a job version that does not exist: " + version,
                     plan.job().toString());
         }
         return row;
@@ -523,7 +523,7 @@ final class PlanEffect {
     private Deployment deployment(long id) {
         Deployment row = entry.state().deployment(id);
         if (row == null) {
-            throw Invariant.broken("a verified plan names a deployment that is not there: id", id);
+            throw Invariant.broken("a verified plan names a deployment that does not exist: id", id);
         }
         return row;
     }

@@ -128,7 +128,9 @@ final class RolloutCommands {
                                 entry, deployment, command.reason(), requestedBy(deployment, command)));
             case CANCEL, UNSTAGE -> applied(entry, cancel(entry, deployment, command));
             case HOLD, RESUME, DROP ->
-                throw Invariant.broken("no status follows", command.verb().name());
+                throw Invariant.broken(
+                        "a rollout verb that changes no status reached the status transitions",
+                        command.verb().name());
         };
     }
 

@@ -202,7 +202,7 @@ public final class GatewayCodec {
     private Refusal decodeRefusal() throws MalformedBytes {
         RefusalCode code = reader.word(RefusalCode.class);
         if (code == RefusalCode.UNSPECIFIED) {
-            throw new MalformedBytes("a refusal without a code in the form of those with one");
+            throw new MalformedBytes("a refusal is encoded in the form with a code, but has none");
         }
         return new Refusal(code, BasicCodecs.TEXT_MAP.take(reader));
     }
@@ -271,7 +271,7 @@ public final class GatewayCodec {
         } else if (request instanceof OfServer ofServer) {
             encodeRequestOfServer(ofServer);
         } else if (!putBySubject(request)) {
-            throw Invariant.broken("a request that has no codec", request.toString());
+            throw Invariant.broken("a request type has no codec", request.toString());
         }
     }
 
@@ -303,7 +303,7 @@ public final class GatewayCodec {
                 writer.u8(CHANGE_MEMBERS).i64(change.requestId()).word(change.change());
                 writer.i32(change.memberId()).text(change.host()).i32(change.port());
             }
-            case null, default -> throw Invariant.broken("a request that has no codec", request.toString());
+            case null, default -> throw Invariant.broken("a request type has no codec", request.toString());
         }
     }
 
@@ -367,7 +367,7 @@ public final class GatewayCodec {
             writer.u8(RELAYED_RESPONSE).i64(relayed.requestId());
             encodeResponse(relayed.response(), buffer);
         } else if (!putBySubject(response)) {
-            throw Invariant.broken("an answer that has no codec", response.toString());
+            throw Invariant.broken("a response type has no codec", response.toString());
         }
     }
 
@@ -397,7 +397,7 @@ public final class GatewayCodec {
                     ? decodeRequest(kind, requestId, buffer)
                     : decodeResponse(kind, requestId, buffer);
         } catch (IllegalArgumentException refusal) {
-            throw new MalformedBytes("an invalid value: " + refusal.getMessage());
+            throw new MalformedBytes("a message has an invalid value: " + refusal.getMessage());
         }
         reader.end();
         return message;
@@ -456,21 +456,21 @@ public final class GatewayCodec {
             case CHANGE_MEMBERS ->
                 new ChangeMembers(
                         requestId, reader.word(MemberChange.class), reader.i32(), reader.text(), reader.i32());
-            default -> throw MalformedBytes.unsupported("no request is of kind " + kind);
+            default -> throw MalformedBytes.unsupported("a request has the unknown kind " + kind);
         };
     }
 
     private Ask enclosed(long requestId, DirectBuffer buffer) throws MalformedBytes {
         int kind = relayedKind();
         if (reader.i64() != requestId) {
-            throw new MalformedBytes("a request has another id than its envelope");
+            throw new MalformedBytes("the id of a request differs from the id of its envelope");
         }
         return decodeRequest(kind, requestId, buffer);
     }
 
     private int relayedKind() throws MalformedBytes {
         if (isRelayed) {
-            throw new MalformedBytes("a message is relayed only once");
+            throw new MalformedBytes("a message may be relayed only once");
         }
         isRelayed = true;
         return reader.u8();
@@ -481,7 +481,7 @@ public final class GatewayCodec {
         if (command(buffer) instanceof Command.DeregisterJob stop) {
             return new GatewayMessage.StopEverywhere(requestId, stop, timeMs);
         }
-        throw new MalformedBytes("a stop in all regions contains another command");
+        throw new MalformedBytes("a request to stop a job in all regions contains a command other than DeregisterJob");
     }
 
     /** The kind is checked first, so that requests never nest deeper. */
@@ -602,7 +602,7 @@ public final class GatewayCodec {
                         requestId, ServerCodecs.takePlace(reader), ServerCodecs.takePlaces(reader), reader.flag());
             case RELAYED_RESPONSE ->
                 new GatewayMessage.RelayedResponse(requestId, decodeResponse(relayedKind(), reader.i64(), buffer));
-            default -> throw MalformedBytes.unsupported("no answer is of kind " + kind);
+            default -> throw MalformedBytes.unsupported("a response has the unknown kind " + kind);
         };
     }
 

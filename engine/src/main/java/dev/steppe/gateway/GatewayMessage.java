@@ -50,7 +50,7 @@ public sealed interface GatewayMessage {
 
     private static void requireNoEnvelope(Ask request) {
         if (Required.value("Envelope.request", request) instanceof Envelope) {
-            throw new IllegalArgumentException("a request is relayed only once");
+            throw new IllegalArgumentException("a request may be relayed only once");
         }
     }
 
@@ -555,7 +555,7 @@ public sealed interface GatewayMessage {
         /** Refuses null, and a response that was relayed before. */
         public RelayedResponse {
             if (Required.value("RelayedResponse.response", response) instanceof RelayedResponse) {
-                throw new IllegalArgumentException("a response is relayed only once");
+                throw new IllegalArgumentException("a response may be relayed only once");
             }
         }
     }

@@ -110,7 +110,7 @@ final class GroupRequests {
     private void post(Consumer<Answer> onResponse, Answer response) {
         if (!inbox.offer(new LeaderMessage.GroupResponse(onResponse, response))) {
             throw Invariant.broken(
-                    "the mailbox is full, an answer is lost: messages, capacity",
+                    "the mailbox is full, a response is lost: messages, capacity",
                     inbox.waitingCount(),
                     inbox.capacityCount());
         }

@@ -179,6 +179,6 @@ final class PlannerLeases {
                 return entries.get(i);
             }
         }
-        throw Invariant.broken("an unknown planner", planner.roleName());
+        throw Invariant.broken("a planner is not registered with the leader", planner.roleName());
     }
 }

@@ -182,7 +182,9 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
         discardUncommitted();
         fsm = fsmOf(StateStore.continuing(committed));
         if (fsm.stateHash() != committed.stateHash()) {
-            throw Invariant.broken("a state that was rolled back has another hash: index", committed.index());
+            throw Invariant.broken(
+                    "the hash of a rolled-back state differs from that of the committed state: index",
+                    committed.index());
         }
     }
 

@@ -165,7 +165,8 @@ final class WatcherAgent implements WakeableAgent {
             watcher.close();
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
             // The watcher is dropped anyway.
-            System.getLogger("dev.steppe").log(System.Logger.Level.DEBUG, "a failed rollout watcher does not close", e);
+            System.getLogger("dev.steppe")
+                    .log(System.Logger.Level.DEBUG, "a failed rollout watcher could not be closed", e);
         }
     }
 

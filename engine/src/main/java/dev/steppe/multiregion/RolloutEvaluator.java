@@ -336,7 +336,8 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
 
         @Override
         public void answered(Answered response, long nowMs) {
-            throw Invariant.broken("a look is answered like a move, by region", response.region());
+            throw Invariant.broken(
+                    "a read of the regions received the response to a command, from region", response.region());
         }
     }
 

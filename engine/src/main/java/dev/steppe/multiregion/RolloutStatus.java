@@ -28,7 +28,7 @@ final class RolloutStatus {
     private RolloutStatus(RolloutMembership rollout, List<RegionStatus> statuses, @Nullable RegionView ownView) {
         if (statuses.size() != rollout.regions().size()) {
             throw Invariant.broken(
-                    "a status has every region: found, listed",
+                    "a rollout's status must cover each of its regions: found, listed",
                     statuses.size(),
                     rollout.regions().size());
         }

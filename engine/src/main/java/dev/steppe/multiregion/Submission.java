@@ -271,7 +271,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
                 return spec;
             }
         }
-        throw Invariant.broken("a region answered that was not asked", region);
+        throw Invariant.broken("a response came from a region that received no request", region);
     }
 
     /** The longest progress deadline of the job, or the configured stall time if it has none. */

@@ -589,7 +589,7 @@ final class PlanDraft {
     private Allocation existing(AllocationId id) {
         Allocation allocation = proposal.view().allocation(id);
         if (allocation == null) {
-            throw Invariant.broken("an allocation that is to be stopped is not there", id.toString());
+            throw Invariant.broken("an allocation that is to be stopped does not exist", id.toString());
         }
         return allocation;
     }

@@ -28,8 +28,8 @@ public record PlannerConfig(Shard shard, int rowsMax, int bytesMax, int conditio
     /** Rejects limits below 1. */
     public PlannerConfig {
         if (rowsMax < 1 || bytesMax < 1 || conditionSetsMax < 1) {
-            throw new IllegalArgumentException("a plan has at least a row and a byte, a memo a set: " + rowsMax + ", "
-                    + bytesMax + ", " + conditionSetsMax);
+            throw new IllegalArgumentException("rowsMax, bytesMax and conditionSetsMax must be positive: " + rowsMax
+                    + ", " + bytesMax + ", " + conditionSetsMax);
         }
         if (backlogMs < 0) {
             throw new IllegalArgumentException("backlogMs must not be negative: " + backlogMs);

@@ -343,7 +343,7 @@ final class NodeSearch {
     /** Subtracts {@code amount}, which the plan places on the node, from its free capacity. It must fit. */
     void take(int ordinal, Resources amount) {
         if (check(ordinal, amount) != NodeFit.FITS) {
-            throw Invariant.broken("placed on a node without capacity: node", ordinal);
+            throw Invariant.broken("an allocation was placed on a node without enough free capacity: node", ordinal);
         }
         change(ordinal, -1, amount);
     }

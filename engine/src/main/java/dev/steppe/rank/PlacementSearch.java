@@ -689,7 +689,7 @@ public final class PlacementSearch {
     private GroupTerms.Attempt attempt() {
         GroupTerms.Attempt now = attempt;
         if (now == null) {
-            throw Invariant.broken("a search is asked before it is shown a view", 0);
+            throw Invariant.broken("a placement search was used before it was given a view", 0);
         }
         return now;
     }

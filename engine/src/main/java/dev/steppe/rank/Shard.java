@@ -20,7 +20,7 @@ public record Shard(int position, int endPosition, int shardCount) {
     /** Rejects parts outside of 0..{@code shardCount - 1}. */
     public Shard {
         if (position < 0 || position > endPosition || endPosition > shardCount || shardCount < 1) {
-            throw new IllegalArgumentException("no shard " + position + " of " + shardCount);
+            throw new IllegalArgumentException("shard " + position + " of " + shardCount + " is out of range");
         }
     }
 

@@ -70,7 +70,7 @@ public final class DirectoryMessageCodec {
             case GOSSIP_REFUSED -> new GossipRefused(reader.text(), readRows(reader));
             case JOIN_REQUEST -> new JoinRequest(reader.flag(), reader.flag(), readRows(reader));
             case JOIN_RESPONSE -> new JoinResponse(reader.text(), readRows(reader));
-            default -> throw MalformedBytes.unsupported("no directory message is of type " + type);
+            default -> throw MalformedBytes.unsupported("a directory message has the unknown type " + type);
         };
         reader.end();
         return message;
@@ -82,7 +82,7 @@ public final class DirectoryMessageCodec {
             try {
                 rows.add(FederatedRegion.TABLE.values().decode(Opaque.of(text)));
             } catch (IllegalArgumentException invalid) {
-                throw new MalformedBytes("a directory message with an invalid row: " + invalid.getMessage());
+                throw new MalformedBytes("a directory message has an invalid row: " + invalid.getMessage());
             }
         }
         return List.copyOf(rows);

@@ -288,7 +288,7 @@ public final class FederationState {
     }
 
     private StateView newest() {
-        return Objects.requireNonNull(newest, "only a leader has a view");
+        return Objects.requireNonNull(newest, "the federation has no view, because this server does not lead");
     }
 
     /** Whether the watcher of this region can answer a client; otherwise the client is refused here. */

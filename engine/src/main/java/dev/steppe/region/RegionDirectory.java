@@ -26,7 +26,8 @@ public final class RegionDirectory {
      */
     public RegionDirectory(String own, int ownMemberId, SortedMap<String, List<Integer>> servers) {
         if (!servers.containsKey(own)) {
-            throw new IllegalArgumentException("the own region " + own + " is not federated: " + servers.keySet());
+            throw new IllegalArgumentException(
+                    "this server's region " + own + " is not federated: " + servers.keySet());
         }
         servers.forEach((region, ids) -> {
             if (ids.isEmpty()) {

@@ -113,7 +113,7 @@ public final class RegionMessageCodec {
                 writer.u8(HINT);
                 key(hint.job());
             }
-            case null, default -> throw Invariant.broken("a message that has no codec", message.toString());
+            case null, default -> throw Invariant.broken("a region message type has no codec", message.toString());
         }
         return writer.offset() - offset;
     }
@@ -191,7 +191,7 @@ public final class RegionMessageCodec {
         reader.begin(buffer, offset, lengthBytes);
         int version = reader.u8();
         if (version != VERSION) {
-            throw MalformedBytes.unsupported("a region message of version " + version + ", not " + VERSION);
+            throw MalformedBytes.unsupported("a region message has version " + version + ", not " + VERSION);
         }
         try {
             RegionMessage message = message(reader.u8(), buffer);
@@ -199,7 +199,7 @@ public final class RegionMessageCodec {
             return message;
         } catch (IllegalArgumentException e) {
             // Values validate themselves when built: a key without parts, a region outside its list.
-            throw new MalformedBytes("a region message with an invalid value: " + e.getMessage());
+            throw new MalformedBytes("a region message has an invalid value: " + e.getMessage());
         }
     }
 
@@ -219,7 +219,7 @@ public final class RegionMessageCodec {
             case PULL_WITH_PROGRESS -> PullCodec.readPull(readId(), reader, true);
             case PULLED -> PullCodec.readPulled(readId(), reader);
             case HINT -> new Hint(readKey());
-            default -> throw MalformedBytes.unsupported("no region message is of kind " + kind);
+            default -> throw MalformedBytes.unsupported("a region message has the unknown kind " + kind);
         };
     }
 
@@ -231,7 +231,7 @@ public final class RegionMessageCodec {
     private RequestId readMarkedId() throws MalformedBytes {
         RequestId id = readId();
         if (!id.readsLevels()) {
-            throw new MalformedBytes("an answer contains a level that was not asked for");
+            throw new MalformedBytes("a response contains an apply level that was not requested");
         }
         return id;
     }
@@ -239,7 +239,8 @@ public final class RegionMessageCodec {
     private int readLevel() throws MalformedBytes {
         int level = reader.number();
         if (level <= 0) { // A view without a level is at level 0.
-            throw new MalformedBytes("level " + level + " is written out before byte " + reader.offset());
+            throw new MalformedBytes(
+                    "an encoded apply level must be positive, but is " + level + ", before byte " + reader.offset());
         }
         return level;
     }
@@ -260,7 +261,7 @@ public final class RegionMessageCodec {
         String detail = reader.text();
         RegionView view = reader.flag() ? readView(hasLevel) : null;
         if (hasLevel && view == null) {
-            throw new MalformedBytes("an answer announces a view and has none");
+            throw new MalformedBytes("a response announces a view and has none");
         }
         return new CommandResponse(id, outcome, view, detail);
     }
@@ -282,7 +283,7 @@ public final class RegionMessageCodec {
                 hasLevel ? readLevel() : 0);
         Deployment deployment = view.deployment();
         if (!hasLevel && deployment != null && !basic(deployment).equals(deployment)) {
-            throw new MalformedBytes("a view without a level contains what the first release did not know");
+            throw new MalformedBytes("a view without an apply level contains values that release 0.1.0 does not know");
         }
         return view;
     }

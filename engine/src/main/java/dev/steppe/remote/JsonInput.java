@@ -116,7 +116,7 @@ final class JsonInput {
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
                 if (fields.containsKey(name)) {
-                    throw new Malformed("the field " + quoted(name) + " stands twice in one object");
+                    throw new Malformed("the field " + quoted(name) + " occurs twice in one object");
                 }
                 parser.nextToken();
                 fields.put(name, read(depth + 1));

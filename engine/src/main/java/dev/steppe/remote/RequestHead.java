@@ -71,7 +71,7 @@ record RequestHead(int bodyBytes, String secret, boolean keepsAlive, boolean awa
                 throw new Rejected(WorkerProtocol.BAD_REQUEST, "a header is not written as Name: value");
             } else if (READ_HEADERS.contains(name)
                     && headers.put(name, line.substring(name.length() + 1).strip()) != null) {
-                throw new Rejected(WorkerProtocol.BAD_REQUEST, "the header " + name + " stands twice");
+                throw new Rejected(WorkerProtocol.BAD_REQUEST, "the header " + name + " occurs twice");
             }
         }
         return headers;

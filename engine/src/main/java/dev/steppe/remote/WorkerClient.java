@@ -67,7 +67,8 @@ public final class WorkerClient implements Worker.Transport {
         if (Required.list("addresses", addresses).isEmpty()) {
             throw new IllegalArgumentException("a worker needs the address of at least one engine");
         } else if (!Required.value("token", token).chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new IllegalArgumentException("the token has a space, a line break or another sign that none has");
+            throw new IllegalArgumentException(
+                    "the token contains a space, a line break or another character that tokens never have");
         }
         this.targets = addresses.stream().map(text -> target(text, tls != null)).toList();
         this.token = token;

@@ -156,7 +156,7 @@ public final class RegionServer implements AutoCloseable {
         Required.value("world", world);
         // Checked first: an Agrona class that has failed to load once fails with another error every time after.
         if (!Object.class.getModule().isExported("jdk.internal.misc", BufferUtil.class.getModule())) {
-            throw new OperatingFault("this JVM keeps its memory from the engine: start it with"
+            throw new OperatingFault("this JVM does not export jdk.internal.misc, which the engine needs: start it with"
                     + " --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED");
         }
         FailStop failStop = new FailStop(world.haltSwitch());
@@ -632,7 +632,7 @@ public final class RegionServer implements AutoCloseable {
         try {
             closing.run();
         } catch (RuntimeException e) {
-            failStop.halt(HaltSwitch.BROKEN, "the server did not end in order: " + e, e);
+            failStop.halt(HaltSwitch.BROKEN, "the server did not shut down cleanly: " + e, e);
         }
     }
 

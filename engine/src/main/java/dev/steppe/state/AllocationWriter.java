@@ -91,7 +91,8 @@ final class AllocationWriter {
         boolean wasWithdrawn = !wasLive && isWithdrawn(row);
         if (!row.isPlacedLike(changed) || (!wasLive && !changed.isTerminal())) {
             throw Invariant.broken(
-                    "an allocation moved, grew, or came back", row.id().toString());
+                    "an update changed an allocation's placement, or revived a terminal allocation",
+                    row.id().toString());
         }
         if (row.losesStatusInOwnEntry(changed)) {
             tx.displaced().overwrittenAllocations.add(row.record());

@@ -62,7 +62,7 @@ public final class DescribedState {
      */
     public void putNode(Node node, NodeStatus status, NodeRow.Eligibility eligibility, long index) {
         if (loader.tx().node(node.id()) != null) {
-            throw Invariant.broken("a node came twice", node.id());
+            throw Invariant.broken("a node was added twice", node.id());
         }
         loader.tx().putNode(node, status, eligibility, index);
     }

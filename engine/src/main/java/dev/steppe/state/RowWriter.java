@@ -253,7 +253,7 @@ final class RowWriter {
     private void end(RecordKind kind) {
         int valueBytes = out.offset() - lengthBytes - RecordKind.HEAD_BYTES;
         if (valueBytes > RecordKind.MAX_BYTES) {
-            throw Invariant.broken("a row is too long for an image: bytes, kind", valueBytes, kind.code);
+            throw Invariant.broken("a row is too long for a snapshot image: bytes, kind", valueBytes, kind.code);
         }
         int endOffset = out.offset();
         out.begin(buffer, lengthBytes).u8(kind.code).i32(valueBytes);

@@ -45,7 +45,7 @@ public final class StateImage implements SnapshotImage {
     @Override
     public boolean writeTo(SnapshotSink sink) throws OperatingFault {
         if (isEnded) {
-            throw Invariant.broken("an image was written to its end before: index", view.index());
+            throw Invariant.broken("a snapshot image was written again after its end: index", view.index());
         }
         RowWriter piece = rows == null ? new RowWriter(content) : rows;
         rows = piece;
@@ -136,7 +136,8 @@ public final class StateImage implements SnapshotImage {
             case MARKS -> piece.marks(view.timeline(), ordinal);
             case SHIFT -> piece.shift(view.shift());
             case END -> piece.end();
-            case VERSION, STAGED -> throw Invariant.broken("written with its job", kind.name());
+            case VERSION, STAGED ->
+                throw Invariant.broken("a record that belongs to its job was written on its own", kind.name());
         }
     }
 

@@ -106,10 +106,10 @@ public final class StateStore {
      */
     public StateView commit(long index, long logTimeMs) {
         if (index < view.index()) {
-            throw Invariant.broken("state goes back: index, index before", index, view.index());
+            throw Invariant.broken("the index of the state decreased: index, previous index", index, view.index());
         }
         if (logTimeMs < view.logTimeMs()) {
-            throw Invariant.broken("log time goes back: ms, ms before", logTimeMs, view.logTimeMs());
+            throw Invariant.broken("the log time decreased: ms, previous ms", logTimeMs, view.logTimeMs());
         }
         tx.endEntry(index);
         Journal journal = tx.endBatch(view.index());

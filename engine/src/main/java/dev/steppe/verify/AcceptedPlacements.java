@@ -58,7 +58,7 @@ final class AcceptedPlacements {
     NodeRow at(int row) {
         NodeRow node = byRow[row];
         if (node == null || !has(row)) {
-            throw Invariant.broken("a refused placement has no node: row", row);
+            throw Invariant.broken("the node of a refused placement was requested: row", row);
         }
         return node;
     }
@@ -67,7 +67,7 @@ final class AcceptedPlacements {
     Resources amountAt(int row) {
         Resources amount = amounts[row];
         if (amount == null) {
-            throw Invariant.broken("a refused placement takes nothing: row", row);
+            throw Invariant.broken("the resources of a refused placement were requested: row", row);
         }
         return amount;
     }

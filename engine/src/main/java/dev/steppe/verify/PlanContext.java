@@ -167,7 +167,7 @@ final class PlanContext {
         JobVersion job = planned.current();
         if (job == null) {
             throw Invariant.broken(
-                    "a plan for a job that is gone does more than stop",
+                    "a plan for a removed job does more than stop allocations",
                     plan.job().toString());
         }
         return job;

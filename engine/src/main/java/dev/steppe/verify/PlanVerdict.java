@@ -162,12 +162,12 @@ public sealed interface PlanVerdict {
 
         @Override
         public NodeRow nodeOf(int row) {
-            throw Invariant.broken("a plan that was refused places nothing: row", row);
+            throw Invariant.broken("the node of a placement in a refused plan was requested: row", row);
         }
 
         @Override
         public Resources amountOf(int row) {
-            throw Invariant.broken("a plan that was refused takes nothing: row", row);
+            throw Invariant.broken("the resources of a placement in a refused plan were requested: row", row);
         }
 
         @Override

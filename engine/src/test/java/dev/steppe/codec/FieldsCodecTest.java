@@ -60,7 +60,7 @@ class FieldsCodecTest {
         "04020202020202, out of order",
         "0204020e, must be omitted",
         "0204040600, does not have its length",
-        "02020204, a flag of 2",
+        "02020204, a flag is 2 instead of 0 or 1",
         "02060200, no field of a sample has the tag 3",
         "0208027e, a count of 63"
     })

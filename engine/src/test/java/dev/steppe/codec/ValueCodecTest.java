@@ -84,7 +84,7 @@ final class ValueCodecTest {
     @Test
     void refusesTheDefaultValueWrittenOut() {
         assertEquals(
-                "what is usual is written out before byte 5",
+                "default values must be omitted, but one is written before byte 5",
                 refusal(PlacementCodecs.HELD, new byte[] {1, 0, 0, 0, 0}));
     }
 
@@ -97,8 +97,12 @@ final class ValueCodecTest {
 
     @Test
     void trustsNoCount() {
-        assertEquals("a count of 40 before byte 1", refusal(BasicCodecs.TEXTS, new byte[] {80, 0, 0}));
-        assertEquals("a count of -1 before byte 1", refusal(BasicCodecs.TEXTS, new byte[] {1, 0, 0}));
+        assertEquals(
+                "a count of 40 is negative or exceeds the remaining bytes, before byte 1",
+                refusal(BasicCodecs.TEXTS, new byte[] {80, 0, 0}));
+        assertEquals(
+                "a count of -1 is negative or exceeds the remaining bytes, before byte 1",
+                refusal(BasicCodecs.TEXTS, new byte[] {1, 0, 0}));
     }
 
     @Test

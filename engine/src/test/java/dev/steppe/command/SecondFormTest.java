@@ -38,35 +38,36 @@ final class SecondFormTest {
         longer.putShort(wordsAt + 3, (short) 1);
         longer.putByte(wordsAt + 5, (byte) 'a');
         longer.putBytes(wordsAt + 6, bytes, wordsAt + 3, bytes.length - wordsAt - 3);
-        assertEquals("1 words of an entry are not used", refusal(longer.byteArray()));
+        assertEquals("1 strings of an entry's string table are not used", refusal(longer.byteArray()));
     }
 
     @Test
     void refusesADuplicateString() {
         byte[] bytes = bytes(plans(null, 3));
         replace(bytes, "node", "shop");
-        assertEquals("word 3 of an entry stands twice", refusal(bytes));
+        assertEquals("string 3 of an entry's string table is a duplicate", refusal(bytes));
     }
 
     @Test
     void refusesAVersionInAnExceptionThatHasNone() {
         byte[] bytes = bytes(plans(AllocationId.of(3, 2, 1), 3));
         new UnsafeBuffer(bytes).putLong(exceptionAt(bytes), 2);
-        assertEquals("job version 2 in an exception of a plan", refusal(bytes));
+        assertEquals("job version 2 in a row of exceptions contradicts the placement's flags", refusal(bytes));
     }
 
     @Test
     void refusesAnExceptionThatNamesTheVersionOfTheBasis() {
         byte[] bytes = bytes(plans(null, 2));
         new UnsafeBuffer(bytes).putLong(exceptionAt(bytes), 3);
-        assertEquals("job version 3 in an exception of a plan", refusal(bytes));
+        assertEquals("job version 3 in a row of exceptions contradicts the placement's flags", refusal(bytes));
     }
 
     @Test
     void refusesAReplacedAllocationWhereNoneIs() {
         byte[] bytes = bytes(plans(null, 2));
         new UnsafeBuffer(bytes).putLong(exceptionAt(bytes) + 8, 1);
-        assertEquals("a replaced allocation in an exception that replaces none", refusal(bytes));
+        assertEquals(
+                "a row of exceptions names a replaced allocation, but the placement replaces none", refusal(bytes));
     }
 
     @Test

@@ -326,7 +326,7 @@ final class CommandRulesTest {
 
     @Test
     void onlyTheBasicRolloutsAreKnownAtLevel0() {
-        Refusal tooLow = Refusal.of(RefusalCode.LEVEL_TOO_LOW, "do that in a rollout");
+        Refusal tooLow = Refusal.of(RefusalCode.LEVEL_TOO_LOW, "use this rollout strategy");
         Job basic = FsmWorld.overRegions(WEB);
         RolloutStrategy baking = new RolloutStrategy(
                 1,
@@ -343,7 +343,9 @@ final class CommandRulesTest {
         assertNull(levelOf(stage(advanced), 1));
         assertEquals(tooLow, levelOf(stage(advanced), 0));
         assertNull(levelOf(move(RolloutVerb.RUN), 0));
-        assertEquals(tooLow, levelOf(move(RolloutVerb.HOLD), 0));
+        assertEquals(
+                Refusal.of(RefusalCode.LEVEL_TOO_LOW, "complete, pause, resume or drop its part of a rollout"),
+                levelOf(move(RolloutVerb.HOLD), 0));
     }
 
     private static List<Command> submissionsOf(Job job) {

@@ -54,7 +54,7 @@ final class CommandTableTest {
         Command hold = move(RolloutVerb.HOLD);
         Command run = move(RolloutVerb.RUN);
         assertEquals(
-                Refusal.of(RefusalCode.LEVEL_TOO_LOW, "do that in a rollout"),
+                Refusal.of(RefusalCode.LEVEL_TOO_LOW, "complete, pause, resume or drop its part of a rollout"),
                 CommandTable.of(hold).checkLevel(hold, 0));
         assertNull(CommandTable.of(hold).checkLevel(hold, 1));
         assertNull(CommandTable.of(run).checkLevel(run, 0));

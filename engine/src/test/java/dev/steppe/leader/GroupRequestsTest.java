@@ -145,7 +145,7 @@ final class GroupRequestsTest {
                         refused(RefusalCode.MEMBER_WITHOUT_PORT, 3)),
                 Arguments.of(
                         new ChangeMembers(7, MemberChange.ADD, 4, "", 1),
-                        refused(RefusalCode.MEMBER_INVALID, 4, "no host name: ''")),
+                        refused(RefusalCode.MEMBER_INVALID, 4, "the host name is invalid: ''")),
                 Arguments.of(
                         new ChangeMembers(7, MemberChange.LEAD, 3),
                         refused(RefusalCode.MEMBER_IS_NO_VOTER, 3, MEMBERS)),

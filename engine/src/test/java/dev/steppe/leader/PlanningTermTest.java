@@ -59,7 +59,6 @@ import dev.steppe.verify.PlanVerifier;
 import dev.steppe.verify.Verifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -162,9 +161,17 @@ final class PlanningTermTest {
                     published.get(),
                     0);
         }
-        String refusal = "this region cannot do that yet: every server of the region must run this build first"
-                + ", without max_level";
-        assertEquals(Collections.nCopies(commands.size(), new GatewayMessage.Refused(5, refusal)), responses);
+        List<String> actions = List.of(
+                "store key-values",
+                "delete node pools",
+                "purge nodes",
+                "mark a version as stable or unstable",
+                "do that");
+        String advice = " yet: every server of the region must run this build first, without max_level";
+        List<GatewayMessage.Refused> refusals = actions.stream()
+                .map(action -> new GatewayMessage.Refused(5, "this region cannot " + action + advice))
+                .toList();
+        assertEquals(refusals, responses);
     }
 
     private LeaderAgent leader() {

@@ -60,7 +60,7 @@ final class MessageCodecTest {
         {'version': 1,                        | the message is no valid JSON at line 1, column 15
         {}                                    | version is missing; it must be a whole number from 1 to
         {'other': 1, 'version': 2}            | version is 2, and this release speaks only version 1
-        {HEAD, 'session': 't'}                | the field "session" stands twice in one object
+        {HEAD, 'session': 't'}                | the field "session" occurs twice in one object
         {HEAD, 'waitms': 5}                   | the message has the unknown field "waitms"; its fields are version,
         {HEAD, 'index': 7}                    | index must be a string of decimal digits
         {HEAD, 'index': '-7'}                 | index must be a string of decimal digits

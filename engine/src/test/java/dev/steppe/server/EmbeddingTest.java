@@ -79,8 +79,9 @@ final class EmbeddingTest {
         try (BufferedReader out = child.inputReader(StandardCharsets.UTF_8)) {
             String line = out.readLine();
             assertEquals(
-                    "Exception in thread \"main\" dev.steppe.base.OperatingFault: this JVM keeps its memory from the"
-                            + " engine: start it with --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
+                    "Exception in thread \"main\" dev.steppe.base.OperatingFault: this JVM does not export"
+                            + " jdk.internal.misc, which the engine needs: start it with"
+                            + " --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
                     line);
         } finally {
             child.destroyForcibly();

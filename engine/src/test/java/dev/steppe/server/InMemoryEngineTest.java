@@ -185,7 +185,7 @@ final class InMemoryEngineTest {
     void refusesWhatNeedsADiskOrRealTime() {
         Cluster cluster = Cluster.member(1, List.of(new Member(1, "127.0.0.1", 4_647)));
         config.threads(EngineThreads.SHARED).cluster(cluster);
-        assertRefused("an engine in memory has no directory, cluster or history");
+        assertRefused("an in-memory engine cannot have a directory, cluster or history");
         config.directory(Path.of("data"));
         assertRefused("leave out clock()");
         assertThrows(IllegalStateException.class, EngineConfig.builder()::build);

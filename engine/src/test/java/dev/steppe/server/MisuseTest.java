@@ -191,7 +191,8 @@ final class MisuseTest {
         second.start();
         second.join();
         assertEquals(
-                "the agents of local-1 are driven by another thread than second: only the first one that did may",
+                "the agents of local-1 are driven by another thread than second:"
+                        + " only the thread that drove them first may drive them",
                 thrown.remove().getMessage());
         assertNotNull(ServerFixture.drive(engine, engine.register(ServerFixture.node("n1"))));
     }

@@ -83,9 +83,9 @@ final class SkipCommandTest {
     void rejectsMissingDirectory() throws OperatingFault {
         assertRefused(Console.ERROR_EXIT_CODE, data, 2, 3, "entry 2 is of term 2, not of 3");
         assertRefused(Console.ERROR_EXIT_CODE, data, 9, 3, "its log ends with 3");
-        assertRefused(Console.USAGE_EXIT_CODE, data, 0, 3, "an entry has an index and a term from 1 on");
+        assertRefused(Console.USAGE_EXIT_CODE, data, 0, 3, "the index and term of an entry must be 1 or more");
         assertRefused(Console.ERROR_EXIT_CODE, parent.resolve("none"), 2, 2, "is no directory");
-        assertRefused(Console.ERROR_EXIT_CODE, parent, 2, 2, "nobody can say whose directory this is");
+        assertRefused(Console.ERROR_EXIT_CODE, parent, 2, 2, "the directory has no readable member identity");
         try (OpenLog running = open()) {
             assertEquals(3, running.log().lastIndex());
             assertRefused(Console.ERROR_EXIT_CODE, data, 2, 2, "a server runs on");

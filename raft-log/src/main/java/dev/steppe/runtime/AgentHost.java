@@ -126,7 +126,7 @@ public final class AgentHost implements AutoCloseable {
         Thread owner = invoker.get();
         if (owner != current && !(owner == null && invoker.compareAndSet(null, current))) {
             throw new IllegalStateException("the agents of " + name + " are driven by another thread than "
-                    + current.getName() + ": only the first one that did may");
+                    + current.getName() + ": only the thread that drove them first may drive them");
         }
         if (!isRunning() || !inDutyCycle.compareAndSet(null, current)) {
             return 0; // Stopped, being closed, or called from an agent's own duty cycle.

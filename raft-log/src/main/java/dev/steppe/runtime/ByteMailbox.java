@@ -181,7 +181,7 @@ public final class ByteMailbox {
     }
 
     private UnsafeBuffer longMessage(int number) {
-        return Objects.requireNonNull(longMessages.get(number), "a long message is read once");
+        return Objects.requireNonNull(longMessages.get(number), "a long message of the mailbox was read twice");
     }
 
     private void forget(int number, UnsafeBuffer message) {

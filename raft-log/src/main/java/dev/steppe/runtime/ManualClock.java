@@ -29,7 +29,7 @@ public final class ManualClock implements NanoClock, EpochClock {
     /** Advances by {@code stepNs}, 0 or more, and returns the new time in nanoseconds. */
     public long advanceNs(long stepNs) {
         if (stepNs < 0) {
-            throw Invariant.broken("a clock moves forward: step", stepNs);
+            throw Invariant.broken("a clock must not move backwards: step", stepNs);
         }
         return nowNs.addAndGet(stepNs);
     }

@@ -32,7 +32,8 @@ public record PeerName(String cluster, String region, PeerRole role, long member
                     "cluster and region must be 1 to 64 characters of [a-z0-9-]: " + cluster + ", " + region);
         }
         if (memberId < 0 || (memberId == 0 && role == PeerRole.CLIENT)) {
-            throw new IllegalArgumentException("a node is a positive number, and a client has one: " + memberId);
+            throw new IllegalArgumentException(
+                    "a node number must not be negative, and a client needs one above 0: " + memberId);
         }
     }
 

@@ -31,8 +31,8 @@ public record BrokerConfig(
     /** Refuses times and limits out of range. */
     public BrokerConfig {
         if (leaseMs < 1 || deliveriesMax < 1 || retryMs < 1) {
-            throw new IllegalArgumentException("a lease lasts at least 1 ms and is given at least once, a retry waits: "
-                    + leaseMs + ", " + deliveriesMax + ", " + retryMs);
+            throw new IllegalArgumentException("leaseMs, deliveriesMax and retryMs must be positive: " + leaseMs + ", "
+                    + deliveriesMax + ", " + retryMs);
         }
         if (firstRedeliveryMs < 0 || redeliveryStepMs < 0 || followUpAfterMs < 0 || followUpSpreadMs < 0) {
             throw new IllegalArgumentException("waits of the broker must not be negative");

@@ -122,7 +122,8 @@ public final class GrowthTable {
         BiFunction<Command, StateView, Growth> row = ROWS.get(command.getClass());
         if (row == null) {
             throw Invariant.broken(
-                    "a command does not state its growth", command.getClass().getName());
+                    "the growth table has no row for a command type",
+                    command.getClass().getName());
         }
         return row.apply(command, view);
     }
@@ -147,7 +148,7 @@ public final class GrowthTable {
 
     private static void put(Class<?> type, BiFunction<Command, StateView, Growth> estimate) {
         if (ROWS.put(type, estimate) != null) {
-            throw Invariant.broken("two rows for the command", type.getName());
+            throw Invariant.broken("a table of commands has two rows for one command type", type.getName());
         }
     }
 }

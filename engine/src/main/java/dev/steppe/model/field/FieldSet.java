@@ -26,7 +26,7 @@ public final class FieldSet {
      */
     public <T> Field<T> declare(int tag, FieldType<T> type, T defaultValue, int level, String action) {
         if (tag < 1 || withTag(tag) != null) {
-            throw Invariant.broken("a field of " + record + " needs a free tag from 1 on, not", tag);
+            throw Invariant.broken("a field of " + record + " needs an unused tag of 1 or more: tag", tag);
         }
         Field<T> field = new Field<>(this, tag, type, defaultValue, level, action);
         byTag = Arrays.copyOf(byTag, Math.max(byTag.length, tag + 1));

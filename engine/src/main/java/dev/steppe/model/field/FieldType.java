@@ -119,7 +119,7 @@ public final class FieldType<T> {
     private static boolean takeFlag(Input in) {
         long value = in.var();
         if (value != 0 && value != 1) {
-            throw new IllegalArgumentException("a flag of " + value);
+            throw new IllegalArgumentException("a flag is " + value + " instead of 0 or 1");
         }
         return value == 1;
     }

@@ -45,7 +45,9 @@ public final class Fields {
             return this;
         }
         if (!isEmpty() && fieldAt(0).set() != field.set()) {
-            throw Invariant.broken(field + " was set on", fieldAt(0).set().toString());
+            throw Invariant.broken(
+                    field + " was set on the fields of another record",
+                    fieldAt(0).set().toString());
         }
         int from = 2 * positionOf(field);
         int to = has(field) ? from + 2 : from;

@@ -74,7 +74,8 @@ public final class Interpolation {
         Multiregion multiregion = copy.multiregion();
         if (multiregion == null) {
             throw Invariant.broken(
-                    "a job of one region is scaled by a new version", copy.key().toString());
+                    "a single-region job was scaled as if it were a regional copy",
+                    copy.key().toString());
         }
         SortedMap<String, Integer> unscaled = new TreeMap<>(multiregion.unscaledCounts());
         int before = unscaledCount(multiregion, group);

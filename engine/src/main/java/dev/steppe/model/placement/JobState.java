@@ -123,8 +123,9 @@ public final class JobState {
 
         private Wait(CodedReason reason, String group, int allocationCount, long untilMs) {
             this.reason = reason;
-            nearest =
-                    Objects.requireNonNull(reason.code().nearestIn(Reason.BY_CODE), "a wait needs a nearest constant");
+            nearest = Objects.requireNonNull(
+                    reason.code().nearestIn(Reason.BY_CODE),
+                    "the reason of a wait maps to no constant of JobState.Reason");
             this.group = Objects.requireNonNull(group);
             this.allocationCount = allocationCount;
             this.untilMs = untilMs;

@@ -147,7 +147,10 @@ public final class Timeline {
     /** A timeline with a further mark behind all others. Amortized O(1). */
     public Timeline withMark(long index, long wallMs) {
         if (markCount > 0 && index <= markIndexes[markCount - 1]) {
-            throw Invariant.broken("marks go back: index, index before", index, markIndexes[markCount - 1]);
+            throw Invariant.broken(
+                    "the marks of the timeline must have increasing indexes: index, previous index",
+                    index,
+                    markIndexes[markCount - 1]);
         }
         boolean isFull = markCount == markIndexes.length;
         int capacity = Math.max(FIRST_CAPACITY, 2 * markCount);

@@ -88,7 +88,7 @@ public final class FragmentPolicy {
     private ProposedState proposal() {
         ProposedState now = proposal;
         if (now == null) {
-            throw Invariant.broken("a policy is asked before it is shown a view", 0);
+            throw Invariant.broken("a fragmentation policy was used before it was given a view", 0);
         }
         return now;
     }

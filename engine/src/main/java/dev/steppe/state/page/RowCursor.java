@@ -33,7 +33,7 @@ public abstract class RowCursor<T> {
         RowPage<T> page = rows.pageWith(ordinal);
         int slot = page == null ? -1 : page.slotOf(Page.placeOf(ordinal));
         if (page == null || slot < 0) {
-            throw Invariant.broken("no row: ordinal, ordinals", ordinal, rows.ordinalCount());
+            throw Invariant.broken("no row has this ordinal: ordinal, ordinals", ordinal, rows.ordinalCount());
         }
         object = page.rowIn(slot);
         columns = page.columnsOf(slot);

@@ -65,7 +65,7 @@ public final class RowTable<T> {
     public int append(long high, long low, T row, Cells cells, boolean isOpen) {
         int ordinal = ordinalCount;
         if (ordinal > 0 && Rows.compare(lastHigh, lastLow, high, low) >= 0) {
-            throw Invariant.broken("an id is not above the last one: high, low", high, low);
+            throw Invariant.broken("the id of an appended row is not above the last id: high, low", high, low);
         }
         lastHigh = high;
         lastLow = low;
@@ -104,7 +104,7 @@ public final class RowTable<T> {
     /** Replaces the row at {@code ordinal} and its columns; the id stays. */
     public void replace(int ordinal, T row, Cells cells, boolean isOpen) {
         if (!rows().has(ordinal)) {
-            throw Invariant.broken("no row to replace: ordinal, rows", ordinal, ordinalCount);
+            throw Invariant.broken("the row to replace does not exist: ordinal, rows", ordinal, ordinalCount);
         }
         PageTree<RowPage<T>> before = pages.tree();
         pages.writable(ordinal).replace(Page.placeOf(ordinal), row, cells, isOpen);
@@ -119,7 +119,7 @@ public final class RowTable<T> {
      */
     public void remove(int ordinal) {
         if (!rows().has(ordinal)) {
-            throw Invariant.broken("no row to remove: ordinal, rows", ordinal, ordinalCount);
+            throw Invariant.broken("the row to remove does not exist: ordinal, rows", ordinal, ordinalCount);
         }
         hashSum -= rows().hashAt(ordinal);
         hasRemoved = true;

@@ -107,7 +107,7 @@ public final class Rows<T> {
     public T at(int ordinal) {
         T row = orNull(ordinal);
         if (row == null) {
-            throw Invariant.broken("no row: ordinal, ordinals", ordinal, ordinalCount);
+            throw Invariant.broken("no row has this ordinal: ordinal, ordinals", ordinal, ordinalCount);
         }
         return row;
     }

@@ -106,7 +106,8 @@ final class PlacedRows {
     /** Adds the only row of {@code source}, which is {@code allocation}; its id must be new. */
     void add(PlanPlacements source, Allocation allocation) {
         if (rangeOf(allocation.id()) != null) {
-            throw Invariant.broken("placed twice", allocation.id().toString());
+            throw Invariant.broken(
+                    "an allocation was placed twice", allocation.id().toString());
         }
         Range range = addRange(source, 0, allocation.id().sequence());
         range.records = new Allocation[] {allocation};
@@ -118,7 +119,7 @@ final class PlacedRows {
     void remove(AllocationId id) {
         Range range = rangeOf(id);
         if (range == null) {
-            throw Invariant.broken("withdrew an allocation that was not placed", id.toString());
+            throw Invariant.broken("an allocation was withdrawn that had not been placed", id.toString());
         }
         if (range.isWithdrawn.length < range.count) {
             range.isWithdrawn = Arrays.copyOf(range.isWithdrawn, range.count);

@@ -150,7 +150,7 @@ public final class ProposedState implements ProposedRows {
     public void place(Allocation allocation) {
         NodeRow node = view.node(allocation.nodeId());
         if (node == null) {
-            throw Invariant.broken("placed on a node that is not there", allocation.nodeId());
+            throw Invariant.broken("an allocation was placed on a node that does not exist", allocation.nodeId());
         }
         place(allocation, node.ordinal());
     }
@@ -158,7 +158,9 @@ public final class ProposedState implements ProposedRows {
     /** Places an allocation with a provisional id, without a look-up of its node. */
     public void place(Allocation allocation, int nodeOrdinal) {
         if (!isProvisional(allocation.id())) {
-            throw Invariant.broken("placed under a stored id", allocation.id().toString());
+            throw Invariant.broken(
+                    "a proposed allocation has a stored id instead of a provisional one",
+                    allocation.id().toString());
         }
         placed.add(PlanPlacements.of(allocation, nodeOrdinal, view), allocation);
     }

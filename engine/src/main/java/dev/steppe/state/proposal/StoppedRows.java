@@ -51,7 +51,7 @@ final class StoppedRows {
     /** Reverts {@link #add}. */
     void remove(AllocationId id, @Nullable Allocation allocation) {
         if (!ids.remove(id)) {
-            throw Invariant.broken("kept an allocation that was not stopped", id.toString());
+            throw Invariant.broken("a stop was reverted for an allocation that had not been stopped", id.toString());
         }
         if (allocation != null) {
             changes.add(new Change(allocation, -1));

@@ -102,7 +102,7 @@ public final class AllocationPages {
      */
     public int append(AllocationDraft row, PlaceColumns places, int from, int to) {
         if (row.isTerminal()) {
-            throw Invariant.broken("a placement has ended: term, sequence", row.term, row.sequence);
+            throw Invariant.broken("a newly placed allocation is terminal: term, sequence", row.term, row.sequence);
         }
         AllocationShape shape = shapeOf(row, Rows.ABSENT);
         int first = append(row.place(places.ordinal(from), places.score(from)), shape);

@@ -34,7 +34,7 @@ public final class CanonicalHash {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw Invariant.broken("every JDK has SHA-256", e.toString());
+            throw Invariant.broken("this JVM lacks SHA-256", e.toString());
         }
     }
 

@@ -91,7 +91,7 @@ public final class KeyValueRows {
     public KeyValueRows without(String key, long index) {
         KeyValue old = rows.get(key);
         if (old == null) {
-            throw Invariant.broken("no value to delete", key);
+            throw Invariant.broken("the key-value to delete does not exist", key);
         }
         return without(old, index, new CanonicalHash());
     }

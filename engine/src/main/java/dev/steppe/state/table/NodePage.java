@@ -189,7 +189,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     NodeRow row(int place) {
         NodeRow row = staticColumns.rows[place];
         if (row == null) {
-            throw Invariant.broken("no node at this place of its page: place", place);
+            throw Invariant.broken("a node page has no node at this position: position", place);
         }
         return row;
     }
@@ -354,7 +354,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     private static OrdinalRun with(OrdinalRun before, int first, int count) {
         int last = before.rowCount() == 0 ? Rows.ABSENT : before.at(before.rowCount() - 1);
         if (last >= first) {
-            throw Invariant.broken("an allocation came before one that is there: row, last row", first, last);
+            throw Invariant.broken("an allocation was added to its node out of order: row, last row", first, last);
         }
         return before.withRange(first, count);
     }
@@ -362,7 +362,8 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     void giveBack(int place, Resources amount, int allocation) {
         OrdinalRun after = live(place).without(allocation);
         if (after == null) {
-            throw Invariant.broken("an allocation that is not there gave back: row", allocation);
+            throw Invariant.broken(
+                    "an allocation released capacity on a node on which it is not live: row", allocation);
         }
         setUsage(
                 place,

@@ -106,7 +106,7 @@ public final class NodeRows implements NodeColumns {
     public NodeClass classAt(int number) {
         NodeClass nodeClass = number < classCount ? classes[number] : null;
         if (nodeClass == null) {
-            throw Invariant.broken("no class has the number: number, classes", number, classCount);
+            throw Invariant.broken("no node class has this number: number, classes", number, classCount);
         }
         return nodeClass;
     }

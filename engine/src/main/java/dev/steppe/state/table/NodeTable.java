@@ -109,7 +109,7 @@ public final class NodeTable {
     public int addClass(NodeClass traits) {
         int number = rows.classCount();
         if (classNumbers.putIfAbsent(traits, number) != null) {
-            throw Invariant.broken("a class has two numbers: second", number);
+            throw Invariant.broken("a node class was added twice: second number", number);
         }
         rows = rows.withClass(traits);
         sizeBytes += RowSize.NODE_CLASS_BYTES;
@@ -121,7 +121,10 @@ public final class NodeTable {
         int ordinal = row.ordinal();
         if (ordinal < 0 || ordinal > rows.nodeCount() || nodeClass < 0 || nodeClass >= rows.classCount()) {
             throw Invariant.broken(
-                    "a node out of its order: ordinal, nodes, class", ordinal, rows.nodeCount(), nodeClass);
+                    "the ordinal or class of a node is out of range: ordinal, nodes, class",
+                    ordinal,
+                    rows.nodeCount(),
+                    nodeClass);
         }
         boolean isNew = ordinal == rows.nodeCount();
         long hash = RowHash.of(row, nodeClass);
@@ -155,7 +158,7 @@ public final class NodeTable {
         NodePage page = pages.writable(ordinal);
         int place = Page.placeOf(ordinal);
         if (page.live(place).rowCount() > 0) {
-            throw Invariant.broken("a node was removed under its allocations: ordinal", ordinal);
+            throw Invariant.broken("a node with live allocations was removed: ordinal", ordinal);
         }
         hashSum -= page.hash(place);
         sizeBytes -= RowSize.of(page.row(place));

@@ -133,7 +133,8 @@ public record RaftConfig(
             }
             if (inFlightBytes < maxEntryBytes || proposalQueueBytes / 2 < maxEntryBytes) {
                 throw new IllegalArgumentException(
-                        "in flight must hold an entry and the queue two: " + inFlightBytes + ", " + proposalQueueBytes);
+                        "inFlightBytes must hold one entry of maxEntryBytes, and proposalQueueBytes two: "
+                                + inFlightBytes + ", " + proposalQueueBytes);
             }
         }
     }
@@ -173,8 +174,9 @@ public record RaftConfig(
                 throw new IllegalArgumentException("clock drift must be -1 or 0..999999 ppm: " + maxClockDriftPpm);
             }
             if (voterRoundTripMaxMs < 1 || sessionMaxCount < 1 || sessionMaxCount > 65_536) {
-                throw new IllegalArgumentException("the round trip must be above 0 and sessions 1..65536: "
-                        + voterRoundTripMaxMs + ", " + sessionMaxCount);
+                throw new IllegalArgumentException(
+                        "voterRoundTripMaxMs must be positive, and sessionMaxCount 1..65536: " + voterRoundTripMaxMs
+                                + ", " + sessionMaxCount);
             }
         }
 
@@ -240,8 +242,9 @@ public record RaftConfig(
         /** Refuses negative lengths, and a limit for learners that is below {@code keptBytes}. */
         public Snapshots {
             if (everyBytes < 0 || keptBytes < 0 || pinnedMaxBytes < keptBytes) {
-                throw new IllegalArgumentException("lengths must satisfy 0 <= every, 0 <= kept <= pinned: " + everyBytes
-                        + ", " + keptBytes + ", " + pinnedMaxBytes);
+                throw new IllegalArgumentException(
+                        "lengths must satisfy 0 <= everyBytes, 0 <= keptBytes <= pinnedMaxBytes: " + everyBytes + ", "
+                                + keptBytes + ", " + pinnedMaxBytes);
             }
         }
     }

@@ -12,7 +12,7 @@ public record SkippedEntry(long index, long term) {
     public SkippedEntry {
         if (index < 1 || term < 1) {
             throw new IllegalArgumentException(
-                    "an entry has an index and a term from 1 on, not index " + index + " of term " + term);
+                    "the index and term of an entry must be 1 or more, not index " + index + " of term " + term);
         }
     }
 }

@@ -38,7 +38,9 @@ public final class BroadcastTimer {
     public void appended(long lastIndex, long nowNs) {
         if (head < tail && lastIndexes[(int) ((tail - 1) & MASK)] >= lastIndex) {
             throw Invariant.broken(
-                    "batches must rise: last, appended", lastIndexes[(int) ((tail - 1) & MASK)], lastIndex);
+                    "the last index of a batch must increase: previous, appended",
+                    lastIndexes[(int) ((tail - 1) & MASK)],
+                    lastIndex);
         }
         if (tail - head < CAPACITY) {
             lastIndexes[(int) (tail & MASK)] = lastIndex;

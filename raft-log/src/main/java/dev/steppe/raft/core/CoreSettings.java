@@ -36,7 +36,8 @@ public record CoreSettings(
     /** Refuses an invalid member, an empty window, and a drift that leaves no lease. */
     public CoreSettings {
         if (memberId < 1 || memberId > Membership.MEMBER_ID_MAX || incarnation < 1) {
-            throw new IllegalArgumentException("no member: id " + memberId + ", incarnation " + incarnation);
+            throw new IllegalArgumentException(
+                    "the member id or incarnation is out of range: id " + memberId + ", incarnation " + incarnation);
         }
         if (inFlightMaxBytes < 1) {
             throw new IllegalArgumentException("bytes in flight must be positive: " + inFlightMaxBytes);

@@ -111,7 +111,7 @@ public final class LogTerms {
     /** Removes all entries; the next one follows {@code newBaseIndex}. */
     void reset(long newBaseIndex, long newBaseTerm) {
         if (newBaseIndex < 0 || newBaseTerm < 0 || (newBaseIndex == 0) != (newBaseTerm == 0)) {
-            throw Invariant.broken("no base: index, term", newBaseIndex, newBaseTerm);
+            throw Invariant.broken("the base of the log is invalid: index, term", newBaseIndex, newBaseTerm);
         }
         runCount = 0;
         markCount = 0;

@@ -201,7 +201,7 @@ final class MemberState {
     void choose(long newElectionMinNs) {
         if (settings.times().bounded(newElectionMinNs) != newElectionMinNs) {
             throw Invariant.broken(
-                    "a time-out out of bounds: chosen, least, most",
+                    "the election timeout is out of bounds: chosen, minimum, maximum",
                     newElectionMinNs,
                     settings.times().electionMinNs(),
                     settings.times().electionMaxNs());
@@ -302,7 +302,10 @@ final class MemberState {
      */
     void restored(long knownIncarnation) {
         if (knownIncarnation <= incarnation()) {
-            throw Invariant.broken("incarnation not behind the known one: own, known", incarnation(), knownIncarnation);
+            throw Invariant.broken(
+                    "a restored member's incarnation must be below the known incarnation: own, known",
+                    incarnation(),
+                    knownIncarnation);
         }
         hard.laterIncarnation = knownIncarnation + 1;
         hard.quarantine = hard.quarantine == Quarantine.DAMAGED ? Quarantine.DAMAGED : Quarantine.RESTORED;
@@ -319,7 +322,10 @@ final class MemberState {
 
     void hardStateForced(long sequence) {
         if (sequence > hard.sequence) {
-            throw Invariant.broken("hard state forced beyond the latest: forced, latest", sequence, hard.sequence);
+            throw Invariant.broken(
+                    "the forced hard state is newer than the latest hard state: forced, latest",
+                    sequence,
+                    hard.sequence);
         }
         hard.forcedSequence = Math.max(hard.forcedSequence, sequence);
     }
@@ -331,7 +337,8 @@ final class MemberState {
             return false;
         }
         if (index > terms.lastIndex()) {
-            throw Invariant.broken("forced beyond the log: forced, last", index, terms.lastIndex());
+            throw Invariant.broken(
+                    "the forced index is beyond the end of the log: forced, last", index, terms.lastIndex());
         }
         boolean more = index > forcedIndex;
         forcedIndex = Math.max(forcedIndex, index);
@@ -405,10 +412,14 @@ final class MemberState {
     void install(StoredSnapshot snapshot, boolean keepsSuffix) {
         long index = snapshot.index();
         if (index <= commitIndex || (keepsSuffix && !terms.has(index, snapshot.term()))) {
-            throw Invariant.broken("snapshot does not fit: index, commit, last", index, commitIndex, terms.lastIndex());
+            throw Invariant.broken(
+                    "an installed snapshot is committed already, or does not match the log: index, commit, last",
+                    index,
+                    commitIndex,
+                    terms.lastIndex());
         }
         if (snapshot.term() > hard.term) {
-            throw Invariant.broken("snapshot of a later term: its term, current", snapshot.term(), hard.term);
+            throw Invariant.broken("the snapshot is from a later term: its term, current", snapshot.term(), hard.term);
         }
         if (keepsSuffix) {
             terms.compact(index);

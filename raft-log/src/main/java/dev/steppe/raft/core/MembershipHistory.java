@@ -62,7 +62,7 @@ public final class MembershipHistory {
     /** Adds the membership of an entry at {@code index}, after all others. */
     public MembershipHistory push(long index, Membership membership) {
         if (index <= latestIndex()) {
-            throw Invariant.broken("memberships must follow each other: latest, pushed", latestIndex(), index);
+            throw Invariant.broken("the indexes of memberships must increase: latest, pushed", latestIndex(), index);
         }
         put(index, membership);
         return this;
@@ -110,7 +110,10 @@ public final class MembershipHistory {
             slot--;
         }
         if (indexes[slot] > index) {
-            throw Invariant.broken("before the log: first membership, asked", indexes[slot], index);
+            throw Invariant.broken(
+                    "a membership was requested for an index before the first known membership: first, requested",
+                    indexes[slot],
+                    index);
         }
         return slot;
     }
@@ -118,7 +121,7 @@ public final class MembershipHistory {
     private Membership get(int slot) {
         Membership membership = memberships[slot];
         if (membership == null) {
-            throw Invariant.broken("no membership: slot, count", slot, count);
+            throw Invariant.broken("a slot of the membership history is empty: slot, count", slot, count);
         }
         return membership;
     }

@@ -260,7 +260,8 @@ final class Progress {
     /** Returns to probing at {@code index}, but not below what is known to match. */
     void probeFrom(long index, long nowNs) {
         if (index > nextIndex) {
-            throw Invariant.broken("a probe must not skip: next, asked", nextIndex, index);
+            throw Invariant.broken(
+                    "a probe must not begin beyond the follower's next index: next, requested", nextIndex, index);
         }
         nextIndex = Math.max(index, matchIndex + 1);
         timedSentIndex = 0;

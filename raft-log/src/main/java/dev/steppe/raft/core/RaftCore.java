@@ -531,7 +531,8 @@ public final class RaftCore {
         boolean wasLeader = roleBefore == Role.LEADER;
         boolean isLeader = memberState.role() == Role.LEADER;
         if (wasLeader && isLeader && termBefore != memberState.term()) {
-            throw Invariant.broken("led two terms in one step: first, second", termBefore, memberState.term());
+            throw Invariant.broken(
+                    "the member led two terms in one step: first, second", termBefore, memberState.term());
         }
         if (wasLeader && !isLeader) {
             leaderState.end(output);

@@ -56,7 +56,10 @@ public sealed interface RaftInput {
         Membership membership(int i) {
             Membership membership = memberships[i];
             if (membership == null) {
-                throw Invariant.broken("no membership in the run: place, count", i, membershipCount);
+                throw Invariant.broken(
+                        "the received entries have no membership at this position: position, count",
+                        i,
+                        membershipCount);
             }
             return membership;
         }

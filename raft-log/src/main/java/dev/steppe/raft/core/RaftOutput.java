@@ -187,7 +187,8 @@ public final class RaftOutput {
     /** Part 2: the membership in the entry to append; only with source MEMBERSHIP. */
     public Membership appendMembership() {
         if (log.membership == null) {
-            throw Invariant.broken("no membership is appended: first index", log.firstIndex);
+            throw Invariant.broken(
+                    "a membership was requested from an append that has none: first index", log.firstIndex);
         }
         return log.membership;
     }

@@ -149,7 +149,8 @@ public final class SessionTable {
 
     private void checkIndex(long index) {
         if (newest != NONE && index <= usedIndexes[newest]) {
-            throw Invariant.broken("indexes must rise: last used, new", usedIndexes[newest], index);
+            throw Invariant.broken(
+                    "the log indexes of the session table must increase: last used, new", usedIndexes[newest], index);
         }
     }
 

@@ -26,7 +26,10 @@ public final class StateHashHistory {
     /** Records the hash at a mark; marks must increase. */
     public void note(long index, long hash) {
         if (!isMark(index) || index <= newestIndex) {
-            throw Invariant.broken("marks rise by strides: newest, noted", newestIndex, index);
+            throw Invariant.broken(
+                    "a state hash was recorded at an index that is not a later mark: newest, recorded",
+                    newestIndex,
+                    index);
         }
         int slot = slotOf(index);
         indexes[slot] = index;

@@ -15,7 +15,7 @@ public record StoredSnapshot(long index, long term, long totalBytes, Membership 
     public StoredSnapshot {
         if (index < 1 || term < 1 || totalBytes < 1) {
             throw new IllegalArgumentException(
-                    "no snapshot: index " + index + ", term " + term + ", " + totalBytes + " bytes");
+                    "a stored snapshot is invalid: index " + index + ", term " + term + ", " + totalBytes + " bytes");
         }
     }
 }

@@ -33,7 +33,7 @@ public final class AsyncForce {
     public void perform() throws OperatingFault {
         LogSegment forced = segment;
         if (forced == null) {
-            throw Invariant.broken("forced twice: last index", lastIndex);
+            throw Invariant.broken("an asynchronous force was performed twice: last index", lastIndex);
         }
         try {
             forced.forceConcurrently();

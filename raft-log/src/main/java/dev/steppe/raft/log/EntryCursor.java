@@ -38,10 +38,10 @@ public final class EntryCursor implements AutoCloseable {
      */
     public boolean moveTo(long newIndex, long readableIndex) {
         if (isClosed) {
-            throw Invariant.broken("closed cursor moved: index", newIndex);
+            throw Invariant.broken("a closed cursor was moved: index", newIndex);
         }
         if (newIndex < 1) {
-            throw Invariant.broken("entries begin with 1: index", newIndex);
+            throw Invariant.broken("a cursor was moved before entry 1: index", newIndex);
         }
         if (newIndex > readableIndex) {
             return false;

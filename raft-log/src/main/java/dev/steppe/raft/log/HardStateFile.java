@@ -101,7 +101,7 @@ public final class HardStateFile implements AutoCloseable {
     public void store(long newTerm, int newVotedFor, QuarantineReason newQuarantineReason, long newIncarnation)
             throws OperatingFault {
         if (newTerm < term) {
-            throw Invariant.broken("term would go back: stored, new", term, newTerm);
+            throw Invariant.broken("the stored term must not decrease: stored, new", term, newTerm);
         }
         if (newTerm == term && votedFor != NOBODY && newVotedFor != votedFor) {
             throw Invariant.broken("second vote in one term: term, first, second", term, votedFor, newVotedFor);

@@ -16,7 +16,7 @@ public record LogPosition(long index, long term, int chainCrc, long logTimeMs) {
     /** Refuses a negative index, and a term that contradicts the index. */
     public LogPosition {
         if (index < 0 || term < 0 || (index == 0) != (term == 0)) {
-            throw new IllegalArgumentException("no such place in a log: index " + index + ", term " + term);
+            throw new IllegalArgumentException("a log position is invalid: index " + index + ", term " + term);
         }
     }
 }

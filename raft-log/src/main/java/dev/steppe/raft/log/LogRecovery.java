@@ -182,7 +182,8 @@ public final class LogRecovery {
             }
             watermark = WatermarkFile.open(directory.open(WatermarkFile.FILE_NAME), identity);
             if (watermark == null) {
-                throw Invariant.broken("a file has not the length that it was made with", WatermarkFile.FILE_NAME);
+                throw Invariant.broken(
+                        "a file does not have the length with which it was created", WatermarkFile.FILE_NAME);
             }
         }
         return recover(scan.parts(), watermark);

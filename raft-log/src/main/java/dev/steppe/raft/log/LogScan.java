@@ -137,7 +137,7 @@ final class LogScan {
     /** The parts of a usable directory. */
     Parts parts() {
         if (identityFile == null || hardState == null || base == null || scan == null) {
-            throw Invariant.broken("a directory that was refused has no parts: files", opened.size());
+            throw Invariant.broken("the parts of a refused directory were requested: files", opened.size());
         }
         return new Parts(identityFile, hardState, base, table, scan);
     }

@@ -67,7 +67,8 @@ public final class RaftLog implements AutoCloseable {
     public void beginBatch(long term, long logTimeMs) {
         checkOpen();
         if (term < Math.max(table.lastTerm(), 1)) {
-            throw Invariant.broken("term would go back: last, new", table.lastTerm(), term);
+            throw Invariant.broken(
+                    "the term of a batch must not be below the log's last term: last, new", table.lastTerm(), term);
         }
         batch.begin(table);
         batchTerm = term;
@@ -83,7 +84,11 @@ public final class RaftLog implements AutoCloseable {
      */
     public AppendVerdict appendEntry(int kind, DirectBuffer buffer, int offset, int lengthBytes) {
         if (kind < 0 || kind > RecordLayout.KIND_MAX || lengthBytes < 0 || batchTerm < 1) {
-            throw Invariant.broken("entry out of range: kind, length, batch term", kind, lengthBytes, batchTerm);
+            throw Invariant.broken(
+                    "an entry has an invalid kind or length, or no batch was begun: kind, length, batch term",
+                    kind,
+                    lengthBytes,
+                    batchTerm);
         }
         if (lengthBytes > config.payloadMaxBytes()) {
             return AppendVerdict.TOO_LARGE;
@@ -111,7 +116,10 @@ public final class RaftLog implements AutoCloseable {
      */
     public AppendVerdict appendRecords(DirectBuffer buffer, int offset, int lengthBytes) {
         if (lengthBytes < 0 || batchTerm != 0) {
-            throw Invariant.broken("records out of place: length, batch term", lengthBytes, batchTerm);
+            throw Invariant.broken(
+                    "records have a negative length, or were appended within a leader's batch: length, batch term",
+                    lengthBytes,
+                    batchTerm);
         }
         AppendVerdict verdict = space(lengthBytes);
         return verdict == AppendVerdict.APPENDED ? batch.addRecords(buffer, offset, lengthBytes) : verdict;
@@ -489,7 +497,7 @@ public final class RaftLog implements AutoCloseable {
 
     private void checkOpen() {
         if (isClosed) {
-            throw Invariant.broken("closed log used: last index", table.lastIndex());
+            throw Invariant.broken("a closed log was used: last index", table.lastIndex());
         }
     }
 

@@ -34,7 +34,7 @@ final class SegmentPins {
     void unpin() {
         int left = useCount.decrementAndGet();
         if (left < 0) {
-            throw Invariant.broken("segment given back more often than taken: uses left", left);
+            throw Invariant.broken("a segment was unpinned more often than it was pinned: uses left", left);
         }
     }
 

@@ -98,7 +98,8 @@ final class SegmentTable {
         LogSegment[] current = segments;
         int ordinal = Arrays.asList(current).indexOf(first);
         if (ordinal < 0 && current.length > 0) {
-            throw Invariant.broken("a log goes on in a segment that it does not have: generation", first.generation());
+            throw Invariant.broken(
+                    "the log continues in a segment that is not in its table: generation", first.generation());
         }
         first.begin(position, newTruncationCount);
         base = position;

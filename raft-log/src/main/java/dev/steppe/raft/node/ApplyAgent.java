@@ -346,7 +346,7 @@ final class ApplyAgent<R> implements WakeableAgent {
             case NodeMailboxes.ABANDON -> pendingResults.abandonBehind(first);
             case NodeMailboxes.ROLE -> onRole(first, (int) second, third);
             case NodeMailboxes.READ -> onRead(reads.batch((int) first), second);
-            default -> throw Invariant.broken("unknown message to apply: type", type);
+            default -> throw Invariant.broken("the apply agent received an unknown message: type", type);
         }
     }
 

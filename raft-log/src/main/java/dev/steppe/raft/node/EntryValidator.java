@@ -104,7 +104,9 @@ final class EntryValidator {
     private void inspect(DirectBuffer buffer) {
         ByteBuffer bytes = buffer.byteBuffer();
         if (bytes == null || buffer.wrapAdjustment() != 0) {
-            throw Invariant.broken("frames lie in whole direct buffers: adjustment", buffer.wrapAdjustment());
+            throw Invariant.broken(
+                    "a frame must be in a buffer that wraps a whole ByteBuffer: wrap adjustment",
+                    buffer.wrapAdjustment());
         }
         if (bytes != seen) {
             seen = bytes;

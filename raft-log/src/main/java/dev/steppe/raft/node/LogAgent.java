@@ -218,7 +218,7 @@ final class LogAgent implements WakeableAgent {
                 case NodeMailboxes.RECORDS -> appendRecords(buffer, offset, length);
                 case NodeMailboxes.NO_OP -> beginLeadership(NodeMailboxes.longAt(buffer, offset, 0));
                 case NodeMailboxes.TRUNCATE -> truncateFrom(NodeMailboxes.longAt(buffer, offset, 0));
-                default -> throw Invariant.broken("unknown message to the log: type", type);
+                default -> throw Invariant.broken("the log agent received an unknown message: type", type);
             }
         } catch (OperatingFault first) {
             fault = first;
@@ -344,7 +344,7 @@ final class LogAgent implements WakeableAgent {
             verdict = log.appendEntry(kind, buffer, offset, length);
         }
         if (verdict != AppendVerdict.APPENDED) {
-            throw Invariant.broken("an entry finds no place in the log: " + verdict + ", length", length);
+            throw Invariant.broken("the log could not append an entry: " + verdict + ", length", length);
         }
     }
 
@@ -368,7 +368,7 @@ final class LogAgent implements WakeableAgent {
     private void truncateFrom(long index) throws OperatingFault {
         AppendVerdict verdict = log.truncateFrom(index);
         if (verdict != AppendVerdict.APPENDED) {
-            throw Invariant.broken("a truncation finds no place in the log: " + verdict + ", index", index);
+            throw Invariant.broken("the log could not be truncated: " + verdict + ", index", index);
         }
         truncationCount++;
         progressDue = true;

@@ -262,7 +262,7 @@ final class NodeRecovery {
             return "the disk has no space for " + noSpace.fileName() + " of " + noSpace.neededBytes()
                     + " bytes; free space and start again";
         }
-        throw Invariant.broken("no log although the verdict is good", verdict.toString());
+        throw Invariant.broken("recovery returned no log, and its verdict names no failure", verdict.toString());
     }
 
     /** The replica of {@code machine} at the newest snapshot. */

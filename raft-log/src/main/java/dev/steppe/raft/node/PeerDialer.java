@@ -236,7 +236,7 @@ final class PeerDialer {
         }
 
         Transport.Dialling dialling() {
-            return Objects.requireNonNull(dialling, "a trial dials");
+            return Objects.requireNonNull(dialling, "the trial connection has not been dialled yet");
         }
 
         void closeIfRefused() {

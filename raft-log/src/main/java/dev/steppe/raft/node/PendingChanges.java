@@ -61,7 +61,9 @@ final class PendingChanges {
             requested = request;
             return input;
         } catch (IllegalArgumentException | IndexOutOfBoundsException refusal) {
-            request.listener().onRefused("no such step from " + core.membership() + ": " + refusal.getMessage());
+            request.listener()
+                    .onRefused("this change cannot be made to the membership " + core.membership() + ": "
+                            + refusal.getMessage());
             return null;
         }
     }

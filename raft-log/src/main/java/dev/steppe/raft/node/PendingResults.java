@@ -45,7 +45,8 @@ final class PendingResults<R> {
                     case SKIPPED -> waiting.onSkipped(index);
                     case DUPLICATE -> ((SessionListener<R>) waiting).onDuplicate(index);
                     case EXPIRED -> ((SessionListener<R>) waiting).onExpired();
-                    case NOTHING -> throw Invariant.broken("a proposer of nothing: index", index);
+                    case NOTHING ->
+                        throw Invariant.broken("a proposer waits for an entry that has no result: index", index);
                 }
             } catch (Throwable e) {
                 CallbackFault.threw(waiting, e);
@@ -136,7 +137,10 @@ final class PendingResults<R> {
         }
         if (indexes[slot] < index || terms[slot] != term) {
             throw Invariant.broken(
-                    "another entry than was waited for: index, its term, expected term", index, term, terms[slot]);
+                    "the applied entry is not the entry that its proposer waits for: index, term, expected term",
+                    index,
+                    term,
+                    terms[slot]);
         }
         head++;
         return slotIds[slot];

@@ -146,7 +146,10 @@ final class Replica<R> {
         long index = position.index() + 1;
         if (entries.term() < Math.max(1, position.term())) {
             throw Invariant.broken(
-                    "an entry that cannot follow: index, term, term before", index, entries.term(), position.term());
+                    "an entry's term is 0, or below that of the previous entry: index, term, previous term",
+                    index,
+                    entries.term(),
+                    position.term());
         }
         position.at(index, entries.term(), entries.logTimeMs());
         chainCrc = entries.chainCrc();
@@ -162,7 +165,9 @@ final class Replica<R> {
             case NodeMailboxes.KIND_SESSION_CLOSE -> closeSession(buffer, offset, length);
             case NodeMailboxes.KIND_NO_OP -> Outcome.NOTHING;
             case NodeMailboxes.KIND_MEMBERSHIP -> membership(buffer, offset, length);
-            default -> throw Invariant.broken("an entry of a kind from the future: index, kind", index, entries.kind());
+            default ->
+                throw Invariant.broken(
+                        "an entry has a kind that this version does not know: index, kind", index, entries.kind());
         };
     }
 
@@ -326,7 +331,7 @@ final class Replica<R> {
 
     private void checkLength(int length, int shortest) {
         if (length < shortest) {
-            throw Invariant.broken("an entry without its head: index, length", position.index(), length);
+            throw Invariant.broken("an entry is shorter than its header: index, length", position.index(), length);
         }
     }
 }

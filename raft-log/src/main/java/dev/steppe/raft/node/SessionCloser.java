@@ -21,7 +21,7 @@ final class SessionCloser<R> implements ProposalListener<R> {
 
     @Override
     public void onApplied(long index, long term, R result) {
-        throw Invariant.broken("the end of a session is no command: index", index);
+        throw Invariant.broken("the entry that closes a session was applied as a command: index", index);
     }
 
     @Override

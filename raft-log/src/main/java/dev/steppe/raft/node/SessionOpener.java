@@ -23,7 +23,7 @@ final class SessionOpener<R> implements ProposalListener<R> {
 
     @Override
     public void onApplied(long index, long term, R result) {
-        throw Invariant.broken("the opening of a session is no command: index", index);
+        throw Invariant.broken("the entry that opens a session was applied as a command: index", index);
     }
 
     @Override

@@ -244,7 +244,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
     private void onChunk(int type, DirectBuffer buffer, int offset, int length) {
         if (decoder.decode(buffer, offset, length) != RaftMessageDecoder.Verdict.DECODED
                 || !(decoder.message() instanceof InstallSnapshotRequest request)) {
-            throw Invariant.broken("a piece that was one before: length", length);
+            throw Invariant.broken("a validated snapshot chunk can no longer be decoded: length", length);
         }
         IncomingSnapshot.Chunk chunk = new IncomingSnapshot.Chunk(
                 request.term(),
@@ -284,7 +284,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
             case REFUSED -> { // The leader keeps trying; that counts as one failure.
                 if (chunk.index() != refusedIndex) {
                     refusedIndex = chunk.index();
-                    reportFailure(chunk.index(), "the leader sent what cannot be used: " + receiver.refusal(), false);
+                    reportFailure(chunk.index(), "the leader sent unusable data: " + receiver.refusal(), false);
                 }
                 reportStored(chunk.index(), 0);
             }
@@ -315,7 +315,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         if (progress == SnapshotProgress.DONE) {
             SnapshotHeader header = receiver.received();
             if (header == null) {
-                throw Invariant.broken("a received snapshot without a header: index", index);
+                throw Invariant.broken("a received snapshot has no header: index", index);
             }
             store.added(header.position());
             isAllKnown = false;
@@ -325,7 +325,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
             boolean isForSpace = progress == SnapshotProgress.NO_SPACE;
             String reason = isForSpace
                     ? "the disk had no space for the file that the leader sent"
-                    : "what the leader sent cannot be used: " + receiver.refusal();
+                    : "the snapshot that the leader sent is unusable: " + receiver.refusal();
             reportFailure(index, reason, isForSpace);
             reportStored(index, 0);
         }
@@ -497,7 +497,8 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
         Membership membership = memberships.decode(new UnsafeBuffer(bytes), 0, bytes.length);
         if (membership == null) {
             throw Invariant.broken(
-                    "a snapshot without a membership: index", header.position().index());
+                    "a snapshot has no readable membership: index",
+                    header.position().index());
         }
         return membership;
     }

@@ -66,7 +66,7 @@ final class SnapshotTracker {
     /** The position after which the log restarts. */
     LogPosition position(long index) {
         if (received == null || received.index() != index) {
-            throw Invariant.broken("another snapshot than was received is restored: index", index);
+            throw Invariant.broken("the restored snapshot is not the snapshot that was received: index", index);
         }
         return received;
     }

@@ -178,7 +178,8 @@ final class StateHashChecker {
                             System.Logger.Level.WARNING,
                             "the states of members " + self.memberId() + " and " + report.fromMember()
                                     + " differ at entry " + appliedIndex + ", as after a command that only one of them"
-                                    + " has skipped; who differs from a majority of the voters will be stopped");
+                                    + " has skipped; a member that differs from a majority of the voters"
+                                    + " will be stopped");
         }
         return message;
     }

@@ -50,10 +50,10 @@ public final class Membership {
             if (host.isBlank()
                     || host.length() > HOST_CHARS_MAX
                     || !host.chars().allMatch(c -> c > ' ' && c < 127)) {
-                throw new IllegalArgumentException("no host name: '" + host + "'");
+                throw new IllegalArgumentException("the host name is invalid: '" + host + "'");
             }
             if (port < 0 || port > 65_535) {
-                throw new IllegalArgumentException("no port: " + port);
+                throw new IllegalArgumentException("the port must be 0..65535: " + port);
             }
         }
 

@@ -82,7 +82,7 @@ final class EntryCopy implements LogInspection.EntryVisitor {
         log.writeBatch();
         isFull = log.prepareNext() == PrepareVerdict.NO_SPACE;
         if (!isFull && log.appendEntry(kind, buffer, 0, payloadBytes) != AppendVerdict.APPENDED) {
-            throw Invariant.broken("an entry finds no place in a new segment: bytes", payloadBytes);
+            throw Invariant.broken("an entry does not fit into a new segment: bytes", payloadBytes);
         }
     }
 }

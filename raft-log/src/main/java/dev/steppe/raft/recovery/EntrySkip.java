@@ -36,7 +36,7 @@ public final class EntrySkip {
     public static @Nullable String skip(StorageDirectory directory, SkippedEntry entry) throws OperatingFault {
         LogIdentity identity = LogInspection.identityOf(directory);
         if (identity == null) {
-            return "nobody can say whose directory this is: name the data directory of a member";
+            return "the directory has no readable member identity: name the data directory of a member";
         }
         SnapshotHeader newest =
                 NewDirectory.verifiedSnapshots(directory, identity.clusterId()).newest();

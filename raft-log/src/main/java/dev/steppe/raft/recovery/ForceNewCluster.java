@@ -59,8 +59,7 @@ public final class ForceNewCluster {
             StorageDirectory source, StorageDirectory target, NewGroup wanted, Entropy entropy) throws OperatingFault {
         LogIdentity old = LogInspection.identityOf(source);
         if (old == null) {
-            return new ForceNewClusterVerdict.Refused(
-                    "nobody can say whose directory this is: its identity cannot be read");
+            return new ForceNewClusterVerdict.Refused("the directory has no readable member identity");
         }
         if (old.clusterId() == wanted.clusterId()) {
             return new ForceNewClusterVerdict.Refused("the new group needs an id of its own: " + "0x"

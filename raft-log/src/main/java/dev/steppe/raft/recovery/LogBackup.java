@@ -85,7 +85,7 @@ public final class LogBackup {
         try (Stream<Path> content = Files.list(path)) {
             return content.findAny().isEmpty();
         } catch (IOException fault) {
-            throw new OperatingFault("cannot look into " + path + ": name a new directory", fault);
+            throw new OperatingFault("cannot list " + path + ": name a new directory", fault);
         }
     }
 
@@ -128,8 +128,8 @@ public final class LogBackup {
     }
 
     private static BackupVerdict unknown() {
-        return new BackupVerdict.Refused(
-                "nobody can say whose directory this is: name the data directory of a server that has been started");
+        return new BackupVerdict.Refused("the directory has no readable member identity:"
+                + " name the data directory of a server that has been started");
     }
 
     /**

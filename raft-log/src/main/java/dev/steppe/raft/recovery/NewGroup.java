@@ -24,7 +24,8 @@ public record NewGroup(long clusterId, String host, int port, String askedBy, lo
             throw new IllegalArgumentException("a group's id must not be 0");
         }
         if (askedBy.isBlank() || askedBy.length() > NAME_CHARS_MAX) {
-            throw new IllegalArgumentException("a name of 1 to " + NAME_CHARS_MAX + " characters: '" + askedBy + "'");
+            throw new IllegalArgumentException(
+                    "the requester's name must have 1 to " + NAME_CHARS_MAX + " characters: '" + askedBy + "'");
         }
     }
 }

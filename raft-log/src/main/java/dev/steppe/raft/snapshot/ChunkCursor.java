@@ -89,7 +89,8 @@ final class ChunkCursor {
         SnapshotPosition position = header.position();
         if (!file.name().equals(SnapshotLayout.nameOf(position.index(), position.term()))) {
             header = null;
-            return refuse("holds entry " + position.index() + " of term " + position.term() + ", against its name");
+            return refuse(
+                    "holds entry " + position.index() + " of term " + position.term() + ", which contradicts its name");
         }
         headerCrc = bytes.getInt(SnapshotLayout.HEADER_CRC);
         fileCrc.update(bytes.clear());

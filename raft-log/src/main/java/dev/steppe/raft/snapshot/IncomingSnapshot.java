@@ -135,7 +135,7 @@ public final class IncomingSnapshot implements AutoCloseable {
         SequentialFile target = file;
         ChunkCursor cursor = examination;
         if (target == null || cursor == null) {
-            throw Invariant.broken("nothing to examine of a snapshot", String.valueOf(begun));
+            throw Invariant.broken("an incoming snapshot has no file to examine", String.valueOf(begun));
         }
         boolean isGood = cursor.header() == null ? cursor.readHeader() : cursor.readChunk();
         if (isGood && !cursor.isAtEnd()) {
@@ -163,7 +163,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     public SnapshotProgress step() throws OperatingFault {
         SequentialFile whole = file;
         if (whole == null || !isWhole()) {
-            throw Invariant.broken("step of a snapshot that is not whole", String.valueOf(begun));
+            throw Invariant.broken("an incoming snapshot was stepped before it was complete", String.valueOf(begun));
         }
         if (forcedBytes < whole.lengthBytes()) {
             force(whole);
@@ -251,7 +251,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     private ChunkVerdict append(Chunk chunk, int length) throws OperatingFault {
         SequentialFile target = file;
         if (target == null) {
-            throw Invariant.broken("no file for a chunk of snapshot", chunk.index);
+            throw Invariant.broken("a snapshot chunk arrived while no file is open: index", chunk.index);
         }
         if (target.append(piece.position(0).limit(length)) == FileVerdict.NO_SPACE) {
             return ChunkVerdict.NO_SPACE;
@@ -290,7 +290,7 @@ public final class IncomingSnapshot implements AutoCloseable {
                 && chunk.offsetBytes >= 0
                 && chunk.totalBytes >= SnapshotLayout.HEADER_FIXED_BYTES + SnapshotLayout.TRAILER_BYTES
                 && chunk.offsetBytes <= chunk.totalBytes - length;
-        return isPossible ? null : "no snapshot has such a chunk: " + chunk + " of " + length + " bytes";
+        return isPossible ? null : "a snapshot chunk is invalid: " + chunk + " of " + length + " bytes";
     }
 
     /**

@@ -43,8 +43,8 @@ public final class SnapshotHeader {
             byte[] sessions,
             StateOrigin origin) {
         if (membership.length > MEMBERSHIP_MAX_BYTES || sessions.length > SESSIONS_MAX_BYTES) {
-            throw new IllegalArgumentException(
-                    "too long: membership, sessions = " + membership.length + ", " + sessions.length + " bytes");
+            throw new IllegalArgumentException("a snapshot header is too long: membership, sessions = "
+                    + membership.length + ", " + sessions.length + " bytes");
         }
         this.clusterId = clusterId;
         this.position = position;

@@ -151,7 +151,7 @@ final class SnapshotLayout {
      */
     int crcOf(int headerCrc, int ordinal, ByteBuffer bytes, int length) {
         if (length < CHUNK_HEAD_BYTES) {
-            throw Invariant.broken("shorter than its head: bytes", length);
+            throw Invariant.broken("a snapshot chunk is shorter than its header: bytes", length);
         }
         salt.clear();
         salt.putInt(0, headerCrc).putInt(4, ordinal).putInt(8, bytes.getInt(PAYLOAD_BYTES));

@@ -12,8 +12,8 @@ public record SnapshotPosition(long index, long term, int chainCrc, long logTime
     /** Refuses values that no entry can have. */
     public SnapshotPosition {
         if (index < 1 || term < 1 || logTimeMs < 0) {
-            throw new IllegalArgumentException(
-                    "no entry has index, term, log time = " + index + ", " + term + ", " + logTimeMs);
+            throw new IllegalArgumentException("a snapshot position is invalid: index, term, log time = " + index + ", "
+                    + term + ", " + logTimeMs);
         }
     }
 }

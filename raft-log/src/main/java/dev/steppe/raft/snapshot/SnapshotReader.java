@@ -35,7 +35,7 @@ public final class SnapshotReader implements SnapshotSource, AutoCloseable {
     public SnapshotHeader header() {
         SnapshotHeader header = cursor.header();
         if (header == null) {
-            throw Invariant.broken("a reader without a header", file.name());
+            throw Invariant.broken("a snapshot reader has no header", file.name());
         }
         return header;
     }

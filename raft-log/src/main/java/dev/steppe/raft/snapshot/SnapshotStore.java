@@ -189,7 +189,7 @@ public final class SnapshotStore {
                 return;
             }
         }
-        throw Invariant.broken("a snapshot was removed under a transfer", name);
+        throw Invariant.broken("a snapshot was removed while a transfer was reading it", name);
     }
 
     private @Nullable SnapshotFile newestUnknown() {

@@ -100,7 +100,7 @@ public final class SnapshotWriter implements AutoCloseable {
                 yield FileVerdict.DONE;
             }
             case NAME -> name();
-            case ENDED -> throw Invariant.broken("a snapshot was written to its end before", file.name());
+            case ENDED -> throw Invariant.broken("a snapshot writer was used after its end", file.name());
         };
     }
 

@@ -222,7 +222,7 @@ final class MemoryLink extends EventSource implements Link {
         finished = true;
         network.removeLink(this);
         if (announced) {
-            listener.onDown(this, Objects.requireNonNull(down, "a link that ends has a reason"));
+            listener.onDown(this, Objects.requireNonNull(down, "a link has ended without a reason"));
         }
         if (dialer != null) {
             dialer.linkEnded();
@@ -260,6 +260,6 @@ final class MemoryLink extends EventSource implements Link {
     }
 
     private MemoryLink other() {
-        return Objects.requireNonNull(otherEnd, "a link has two ends");
+        return Objects.requireNonNull(otherEnd, "a link lacks its other end");
     }
 }

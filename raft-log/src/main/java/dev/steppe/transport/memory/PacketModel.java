@@ -58,10 +58,12 @@ public final class PacketModel {
         public Nature {
             boolean sharesFit = isShare(lossPermille) && isShare(copyPermille) && isShare(replayPermille);
             if (!sharesFit || delayMinNs < 0 || delayMeanNs < 1 || capacityBytes < 1) {
-                throw new IllegalArgumentException("a network of an impossible nature: loss " + lossPermille
-                        + ", copies "
-                        + copyPermille + ", replays " + replayPermille + ", delay " + delayMinNs + " + " + delayMeanNs
-                        + " ns, capacity " + capacityBytes);
+                throw new IllegalArgumentException(
+                        "the fault rates, delays or capacity of a network are out of range: loss " + lossPermille
+                                + ", copies "
+                                + copyPermille + ", replays " + replayPermille + ", delay " + delayMinNs + " + "
+                                + delayMeanNs
+                                + " ns, capacity " + capacityBytes);
             }
         }
 

@@ -27,7 +27,7 @@ final class ChannelReader extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (!(message instanceof ByteBuf in)) {
-            throw Invariant.broken("a channel read something else than bytes", message.toString());
+            throw Invariant.broken("a channel read a message that is not a ByteBuf", message.toString());
         }
         try {
             int readBytes = in.readableBytes();

@@ -61,7 +61,8 @@ final class ConnectionLimits {
     void leave(TcpConnection connection, InetAddress address, boolean wasUp) {
         MutableInteger ofAddress = byAddress.get(address);
         if (ofAddress == null) {
-            throw Invariant.broken("a connection left that never entered, from", address.toString());
+            throw Invariant.broken(
+                    "a connection was released that was never counted, from address", address.toString());
         }
         handshakes.remove(connection);
         if (wasUp) {

@@ -182,12 +182,12 @@ final class TcpConnection implements Link, FrameSink {
     }
 
     private FrameOutbox outbox() {
-        return Objects.requireNonNull(outbox, "a link that is open has an outbox");
+        return Objects.requireNonNull(outbox, "the link has no outbox, because it is not open");
     }
 
     @Override
     public PeerIdentity peer() {
-        return Objects.requireNonNull(peer, "a link is handed out once its peer is known");
+        return Objects.requireNonNull(peer, "the peer of a link was requested before the handshake");
     }
 
     @Override
@@ -248,7 +248,7 @@ final class TcpConnection implements Link, FrameSink {
                 LinkAudit.Cause.FLOOD,
                 LinkDown.Cause.CLOSED_HERE,
                 "more than " + transport.config().bounds().handshakeMaxCount()
-                        + " handshakes at a time: the oldest that was not done gave way.");
+                        + " handshakes at a time: the oldest unfinished handshake was closed.");
     }
 
     boolean isUp() {
@@ -284,7 +284,8 @@ final class TcpConnection implements Link, FrameSink {
     }
 
     void onTlsDone(SslHandshakeCompletionEvent done) {
-        TlsHandler passed = Objects.requireNonNull(handler, "TLS was done on a connection without it");
+        TlsHandler passed =
+                Objects.requireNonNull(handler, "a TLS handshake completed on a connection without a TLS handler");
         TlsHandler.Verdict verdict = passed.judge(done, transport.self(), role.policy());
         if (verdict instanceof TlsHandler.Verdict.Refused refused) {
             transport.counters().countUntrusted();
@@ -299,7 +300,7 @@ final class TcpConnection implements Link, FrameSink {
         guard(() -> {
             if (state != State.CLOSED) {
                 transport.counters().countUntrusted();
-                String what = state == State.TLS_HANDSHAKE ? "no TLS session came about: " : "TLS failed: ";
+                String what = state == State.TLS_HANDSHAKE ? "the TLS handshake failed: " : "TLS failed: ";
                 refuse(LinkAudit.Cause.TLS, LinkDown.Cause.FAULT, what + TlsHandler.printable(cause) + ".");
             }
         });
@@ -335,7 +336,7 @@ final class TcpConnection implements Link, FrameSink {
             return onLink(kind, buffer, offset, length);
         }
         if (state == State.HANDSHAKE) {
-            Handshake begun = Objects.requireNonNull(handshake, "there is a handshake before the link");
+            Handshake begun = Objects.requireNonNull(handshake, "a connection in the handshake state has no handshake");
             take(begun.onFrame(kind, buffer, offset, length));
         } else if (state == State.TLS_HANDSHAKE) {
             onBadFrame("a frame came before the connection was secured.");
@@ -357,7 +358,7 @@ final class TcpConnection implements Link, FrameSink {
             return Verdict.TAKEN;
         }
         if (kind != FrameLayout.HEARTBEAT || length > 0) {
-            onBadFrame("a frame of kind " + kind + " with " + length + " bytes has no place on a link.");
+            onBadFrame("a frame of kind " + kind + " with " + length + " bytes is not allowed on an established link.");
             return Verdict.CLOSED;
         }
         return Verdict.TAKEN;

@@ -136,7 +136,7 @@ public final class TcpTransport implements Transport {
     @Override
     public Listening listen(String address, PeerPolicy policy, LinkListener listener) throws OperatingFault {
         if (loops.isCarrying()) {
-            throw Invariant.broken("the event loop would wait for itself listening on", address);
+            throw Invariant.broken("listen() was called on the event loop, which would wait for itself", address);
         }
         InetSocketAddress named = checked(address);
         InetSocketAddress local =
@@ -214,7 +214,7 @@ public final class TcpTransport implements Transport {
         Optional<String> disagreement = credentials.current().ownName().disagreement(self);
         if (disagreement.isPresent()) {
             throw new OperatingFault(
-                    "every peer would refuse the own certificate, as this side would a peer's: " + disagreement.get());
+                    "every peer would refuse this server's certificate; a peer would report: " + disagreement.get());
         }
         return TcpAddress.any(address);
     }

@@ -238,7 +238,7 @@ final class TlsHandler {
             // The probe of a load balancer, for example, closes early; that is no fault of TLS.
             return new Verdict.Refused(LinkAudit.Cause.LATE, "the peer closed the connection before TLS was done.");
         }
-        return new Verdict.Refused(LinkAudit.Cause.TLS, "no TLS session came about: " + printable(cause) + ".");
+        return new Verdict.Refused(LinkAudit.Cause.TLS, "the TLS handshake failed: " + printable(cause) + ".");
     }
 
     private X509Certificate[] peerChain() {

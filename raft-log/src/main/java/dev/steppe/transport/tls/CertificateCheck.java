@@ -167,7 +167,7 @@ public final class CertificateCheck {
     /** Validates the shortest path to an authority; returns when its first certificate expires. */
     private long checkPath(X509Certificate[] chain, long nowMs) throws NotProved {
         if (authorities.contains(chain[0])) {
-            throw new NotProved("is an authority's own");
+            throw new NotProved("belongs to an authority");
         }
         List<X509Certificate> path = new ArrayList<>();
         List<X509Certificate> issuers = List.of();
@@ -216,7 +216,7 @@ public final class CertificateCheck {
 
     private static String message(CertPathValidatorException.Reason reason) {
         if (reason == BasicReason.EXPIRED) {
-            return "has expired, or one that it is signed with";
+            return "has expired, or a certificate in its chain has";
         }
         if (reason == BasicReason.NOT_YET_VALID) {
             return "is not valid yet";
@@ -230,7 +230,7 @@ public final class CertificateCheck {
     /** The extended key usages of a holder that may sign; a certificate without the extension is for any use. */
     private static List<String> usesOf(X509Certificate holder) throws NotProved {
         if (holder.getBasicConstraints() >= 0) {
-            throw new NotProved("is an authority's own");
+            throw new NotProved("belongs to an authority");
         }
         boolean[] keyUsage = holder.getKeyUsage();
         if (keyUsage != null && !keyUsage[0]) {
@@ -279,7 +279,7 @@ public final class CertificateCheck {
             return "unreadable"; // It was decoded from bytes just before; the path check refuses a certificate without
             // an encoding.
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every platform has SHA-256", e);
+            throw new IllegalStateException("this JVM lacks SHA-256", e);
         }
     }
 

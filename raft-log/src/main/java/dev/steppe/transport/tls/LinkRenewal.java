@@ -52,7 +52,7 @@ public record LinkRenewal(X509Certificate own, X509Certificate peer, boolean dia
                     .put(chain.toByteArray())
                     .array();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the key has signed when it was read", e);
+            throw new IllegalStateException("the renewed key cannot sign, although it could when it was read", e);
         }
     }
 

@@ -108,7 +108,7 @@ record TlsFiles(List<X509Certificate> authorities, CertifiedKey own, List<X509CR
         for (X509Certificate authority : authorities) {
             if (authority.getBasicConstraints() < 0) {
                 throw new OperatingFault("the certificate of " + authority.getSubjectX500Principal() + " in " + file
-                        + " is among the authorities, and is none: remove it");
+                        + " is listed as an authority, but is not a CA certificate: remove it");
             }
         }
     }

@@ -246,6 +246,6 @@ class MembershipGroupTest {
         group.until(() -> !words.isEmpty(), "no word");
         group.commit(10);
         assertEquals(1, words.size(), words::toString);
-        assertTrue(words.get(0).startsWith("no such step"), words.get(0));
+        assertTrue(words.get(0).startsWith("this change cannot be made"), words.get(0));
     }
 }

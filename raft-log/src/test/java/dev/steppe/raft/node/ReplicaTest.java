@@ -163,7 +163,7 @@ final class ReplicaTest {
         }
         assertEquals(CheckedEntries.Verdict.VALID, entries.moveTo(6, 6, replica.chainCrc()));
         InvariantBroken halt = assertThrows(InvariantBroken.class, () -> replica.apply(entries));
-        assertEquals("an entry of a kind from the future: index, kind = 6, 6", halt.getMessage());
+        assertEquals("an entry has a kind that this version does not know: index, kind = 6, 6", halt.getMessage());
         assertEquals(40, machine.sum);
     }
 

@@ -145,7 +145,7 @@ class SnapshotAgentTest {
         }
         assertEquals(1, failures.size());
         assertEquals(INDEX, failures.get(0).index());
-        assertTrue(failures.get(0).reason().startsWith("the leader sent what cannot be used: "));
+        assertTrue(failures.get(0).reason().startsWith("the leader sent unusable data: "));
     }
 
     @Test

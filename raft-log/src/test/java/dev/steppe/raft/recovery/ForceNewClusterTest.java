@@ -113,7 +113,7 @@ final class ForceNewClusterTest {
 
     @Test
     void refusesUnusableDirectories() throws OperatingFault {
-        assertRefused("identity cannot be read", LoneServer.rescue(old, fresh, LoneServer.NEW));
+        assertRefused("no readable member identity", LoneServer.rescue(old, fresh, LoneServer.NEW));
         LoneServer.run(old, LoneServer.config(LoneServer.OLD, 0), 300);
         assertRefused("needs an id of its own", LoneServer.rescue(old, fresh, LoneServer.OLD));
         rescued(LoneServer.rescue(old, fresh, LoneServer.NEW));

@@ -108,7 +108,7 @@ final class LogBackupTest {
 
     @Test
     void isRefusedIfItWouldBeIncomplete() throws OperatingFault {
-        assertRefused("whose directory", backUp(old, copy));
+        assertRefused("no readable member identity", backUp(old, copy));
         LoneServer.run(old, LoneServer.config(LoneServer.OLD, 0), 300);
         MemoryDisk small = new MemoryDisk();
         small.limitTo(50_000);
@@ -131,7 +131,7 @@ final class LogBackupTest {
         assertEquals("kept", Files.readString(file));
         assertThrows(OperatingFault.class, () -> LogBackup.take(folder.resolve("data"), folder.resolve("new")));
         Path stranger = Files.createDirectory(folder.resolve("stranger"));
-        assertRefused("whose directory", LogBackup.take(stranger, folder.resolve("new")));
+        assertRefused("no readable member identity", LogBackup.take(stranger, folder.resolve("new")));
         assertTrue(Files.notExists(folder.resolve("new")));
     }
 }

@@ -135,7 +135,7 @@ final class SnapshotFileTest {
         String otherName = SnapshotLayout.nameOf(8, 3);
         disk.dropFile(NAME);
         disk.putFile(otherName, whole);
-        assertTrue(refusal().endsWith("holds entry 7 of term 3, against its name"), refusal());
+        assertTrue(refusal().endsWith("holds entry 7 of term 3, which contradicts its name"), refusal());
     }
 
     @Test

@@ -156,7 +156,8 @@ class TcpFloodTest {
             LinkAudit.Refusal refusal = audit.next();
             assertEquals(LinkAudit.Cause.FLOOD, refusal.cause());
             assertEquals(
-                    "more than 8 handshakes at a time: the oldest that was not done gave way.", refusal.sentence());
+                    "more than 8 handshakes at a time: the oldest unfinished handshake was closed.",
+                    refusal.sentence());
             assertTrue(refusal.address().startsWith("127.0.0." + (i + 2) + ":"), refusal.address());
         }
         assertTrue(audit.isEmpty());

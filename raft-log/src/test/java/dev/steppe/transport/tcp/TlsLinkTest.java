@@ -173,7 +173,7 @@ class TlsLinkTest {
         wallMs.addAndGet(ChronoUnit.MINUTES.getDuration().toMillis() * 6);
         LinkDown down = there.down();
         assertEquals(LinkDown.Cause.UNTRUSTED, down.cause());
-        assertEquals("the peer's certificate has expired, or one that it is signed with.", down.sentence());
+        assertEquals("the peer's certificate has expired, or a certificate in its chain has.", down.sentence());
     }
 
     /** Returns once the loop has run a tick after this call, and the peers have read what that tick sent. */
@@ -274,7 +274,7 @@ class TlsLinkTest {
         assertEquals(1, tls.shownCount.get(), "the third session was resumed too");
         LinkAudit.Refusal refusal = audit.next();
         assertEquals(LinkAudit.Cause.CERTIFICATE, refusal.cause(), refusal.line());
-        assertEquals("the peer's certificate has expired, or one that it is signed with.", refusal.sentence());
+        assertEquals("the peer's certificate has expired, or a certificate in its chain has.", refusal.sentence());
     }
 
     @Test
@@ -319,7 +319,7 @@ class TlsLinkTest {
     @Test
     void refusesToListenOrDialUnderAnotherName() throws Exception {
         TcpTransport liar = transport(2, open(1, ROOT));
-        String message = "every peer would refuse the own certificate, as this side would a peer's: the peer's"
+        String message = "every peer would refuse this server's certificate; a peer would report: the peer's"
                 + " certificate names sched://prod/eu/server/1, and it claims to be SERVER 2 of region eu.";
         assertEquals(
                 message,

@@ -332,7 +332,7 @@ class TlsMatrixTest {
 
     private static void assertNoSession(LinkAudit.Refusal refusal) {
         assertEquals(LinkAudit.Cause.TLS, refusal.cause(), refusal.line());
-        assertTrue(refusal.sentence().startsWith("no TLS session came about: "), refusal.sentence());
+        assertTrue(refusal.sentence().startsWith("the TLS handshake failed: "), refusal.sentence());
     }
 
     private static Visitor visitor(Case who) {

@@ -76,11 +76,11 @@ class CertificateCheckTest {
                 Arguments.of("client only", issue(valid().uses("1.3.6.1.5.5.7.3.2")), "is not for both ends of a link"),
                 Arguments.of("any use", issue(valid().uses("2.5.29.37.0")), "is not for both ends of a link"),
                 Arguments.of("no name", issue(CertificateMint.request()), "does not name its holder by exactly one"),
-                Arguments.of("the authority", ROOT, "is an authority's own"),
+                Arguments.of("the authority", ROOT, "belongs to an authority"),
                 Arguments.of(
                         "an authority between",
                         new Minted(BETWEEN.certificate(), BETWEEN.keys(), List.of()),
-                        "is an authority's own"));
+                        "belongs to an authority"));
     }
 
     private static Request valid() {

@@ -38,7 +38,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Latency")
     @Label("Raft latencies of one window")
-    @Description("A window of measurements ends. The field what is broadcast or force.")
+    @Description("A window of measurements ends. The field 'what' is broadcast or force.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class LatencyWindow extends Event {
@@ -98,7 +98,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Snapshot")
     @Label("Raft snapshot")
-    @Description("A snapshot was taken, received, installed, refused for lack of disk space, or has failed.")
+    @Description("A snapshot was taken, received, refused for lack of disk space, or has failed.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class Snapshot extends Event {

@@ -91,7 +91,7 @@ final class ChannelFile implements SequentialFile {
     @Override
     public FileVerdict append(ByteBuffer source) throws OperatingFault {
         if (isPublished) {
-            throw Invariant.broken("append to a file that has its name", name);
+            throw Invariant.broken("a published file was appended to", name);
         }
         int startPosition = source.position();
         long endOffset = lengthBytes + source.remaining();
@@ -136,7 +136,10 @@ final class ChannelFile implements SequentialFile {
     @Override
     public FileVerdict publish() throws OperatingFault {
         if (isPublished || channel == null || forcedBytes != lengthBytes) {
-            throw Invariant.broken("not ready for its name: " + name + ": length, forced", lengthBytes, forcedBytes);
+            throw Invariant.broken(
+                    "a file was published twice, or before it was forced: " + name + ": length, forced",
+                    lengthBytes,
+                    forcedBytes);
         }
         fence.checkFile();
         try {

@@ -172,7 +172,7 @@ public final class FileDirectory implements StorageDirectory {
         Path target = root.resolve(name);
         Path unfinished = root.resolve(name + UNFINISHED);
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw Invariant.broken("file prepared twice", name);
+            throw Invariant.broken("a file was prepared twice", name);
         }
         try {
             Files.deleteIfExists(unfinished);
@@ -243,7 +243,7 @@ public final class FileDirectory implements StorageDirectory {
         Path source = root.resolve(from);
         Path target = root.resolve(to);
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw Invariant.broken("file renamed over another", to);
+            throw Invariant.broken("the target of a rename exists already", to);
         }
         fence.checkFile();
         try {

@@ -117,6 +117,6 @@ public final class ReadOnlyDirectory implements StorageDirectory {
     }
 
     private static InvariantBroken changed(String name) {
-        return Invariant.broken("a read-only directory would change", name);
+        return Invariant.broken("a read-only directory was written to", name);
     }
 }

@@ -61,7 +61,11 @@ final class SnapshotFiles {
                 deleted.force(true);
             }
         } catch (IOException fault) {
-            System.getLogger("dev.steppe").log(System.Logger.Level.DEBUG, "a snapshot is freed at once", fault);
+            System.getLogger("dev.steppe")
+                    .log(
+                            System.Logger.Level.DEBUG,
+                            "a deleted snapshot could not be truncated in steps, so its space is freed at once",
+                            fault);
         }
     }
 }

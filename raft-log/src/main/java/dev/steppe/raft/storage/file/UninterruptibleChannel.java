@@ -166,7 +166,7 @@ final class UninterruptibleChannel implements AutoCloseable {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException fault ? fault : new IOException(e.getCause());
         } catch (InterruptedException e) {
-            throw new IOException("a read or write was not done at once", e);
+            throw new IOException("a read or write was interrupted before it completed", e);
         } finally {
             if (isInterrupted) {
                 Thread.currentThread().interrupt();

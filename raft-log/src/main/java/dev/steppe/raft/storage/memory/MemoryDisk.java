@@ -299,7 +299,7 @@ public final class MemoryDisk {
 
     private PrepareVerdict prepareFile(String name, int lengthBytes, ByteBuffer head) throws OperatingFault {
         if (names.find(name) != null) {
-            throw Invariant.broken("file prepared twice", name);
+            throw Invariant.broken("a file was prepared twice", name);
         }
         MemoryFile file = MemoryFile.empty(this, name, lengthBytes);
         beforeWrite(file);

@@ -62,7 +62,7 @@ final class MemoryNames {
     void rename(String from, String to) {
         MemoryFile file = seen.remove(from);
         if (file == null || seen.containsKey(to)) {
-            throw Invariant.broken("cannot be renamed: " + from, to);
+            throw Invariant.broken("the source of a rename is missing, or its target exists: " + from, to);
         }
         file.rename(to);
         seen.put(to, file);

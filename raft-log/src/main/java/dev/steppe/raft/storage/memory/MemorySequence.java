@@ -60,7 +60,7 @@ final class MemorySequence implements SequentialFile {
     public FileVerdict append(ByteBuffer source) throws OperatingFault {
         disk.checkAlive(epoch);
         if (isPublished) {
-            throw Invariant.broken("append to a file that has its name", name());
+            throw Invariant.broken("a published file was appended to", name());
         }
         return disk.append(file, source);
     }
@@ -83,7 +83,9 @@ final class MemorySequence implements SequentialFile {
         disk.checkAlive(epoch);
         if (isPublished || forcedBytes != file.lengthBytes()) {
             throw Invariant.broken(
-                    "not ready for its name: " + name() + ": length, forced", file.lengthBytes(), forcedBytes);
+                    "a file was published twice, or before it was forced: " + name() + ": length, forced",
+                    file.lengthBytes(),
+                    forcedBytes);
         }
         if (isPersistent) {
             disk.publish(file.name(), name);
