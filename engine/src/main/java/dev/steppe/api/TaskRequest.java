@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code tasks.submit(encode.request("film").withKey("film-7").at(midnight).after(frames))}</pre>
  *
- * <p>A request has its {@link #id()} from the start, so submitting it again never makes a second task. Each of the
- * methods below returns another request, which has another id unless it has a key.
+ * <p>A request has its {@link #id()} from the start. So while the engine knows the task, submitting the request again
+ * makes no second task. Once the engine has forgotten the task, the same request creates it anew. Each of the methods
+ * below returns another request, which has another id unless it has a key.
  *
  * @param <O> the result
  */

@@ -8,7 +8,7 @@ import dev.steppe.model.job.RolloutStrategy;
  * also encodes which parts follow at the end of the record.
  */
 final class StrategyCodec {
-    /** The bit for the part of the record with the strategy's values that release e3bee49 did not know. */
+    /** The bit for the part of the record with the strategy's values that release 0.1.0 did not know. */
     private static final int HAS_REST = 1 << 2;
     /** The first bit for a part of the record that contains the strategy. */
     static final int FIRST_PART = 1 << 3;

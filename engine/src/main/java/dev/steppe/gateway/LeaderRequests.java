@@ -77,7 +77,7 @@ public final class LeaderRequests {
             return false;
         }
 
-        /** Whether this process is a server itself; servers of release e3bee49 take requests of clients only. */
+        /** Whether this process is a server itself; servers of release 0.1.0 take requests of clients only. */
         default boolean isServer() {
             return false;
         }
@@ -307,7 +307,7 @@ public final class LeaderRequests {
         return ofServer.get(ofServer.size() - 1);
     }
 
-    /** The request in a form that the server knows: servers of release e3bee49 close the link on a {@code Renew}. */
+    /** The request in a form that the server knows: servers of release 0.1.0 close the link on a {@code Renew}. */
     private static Ask knownTo(Link link, Ask request) {
         if (request instanceof GatewayMessage.WithEffect envelope && !OlderPeers.knowsEnvelopes(link.peerLevel())) {
             return envelope.request();

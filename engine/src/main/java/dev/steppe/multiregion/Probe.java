@@ -53,7 +53,7 @@ final class Probe {
         return highest + 1;
     }
 
-    /** The level of the rules in a region; 0 for a region that runs release e3bee49. */
+    /** The level of the rules in a region; 0 for a region that runs release 0.1.0. */
     int level(String region) {
         return view(region).level();
     }

@@ -38,7 +38,7 @@ public sealed interface RegionMessage {
      * The id of a request: unique within the requesting region, because a term has one leader.
      *
      * @param term the term of the requesting leader
-     * @param sequence 1 and up within the term, above {@link #READS_LEVELS}; builds of release e3bee49 begin at 1
+     * @param sequence 1 and up within the term, above {@link #READS_LEVELS}; builds of release 0.1.0 begin at 1
      */
     record RequestId(long term, long sequence) {
         /** Requests above this number are answered with views that contain the level of the region. */

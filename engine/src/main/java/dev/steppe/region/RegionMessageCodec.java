@@ -140,12 +140,12 @@ public final class RegionMessageCodec {
         writer.job(job);
     }
 
-    /** Whether the response carries the region's level. At level 0, a region writes what release e3bee49 wrote. */
+    /** Whether the response carries the region's level. At level 0, a region writes what release 0.1.0 wrote. */
     private static boolean hasLevel(RequestId id, @Nullable RegionView view) {
         return id.readsLevels() && view != null && view.level() > 0;
     }
 
-    /** Without the level, a view contains only what release e3bee49 can read. */
+    /** Without the level, a view contains only what release 0.1.0 can read. */
     private void view(RegionView view, boolean hasLevel) {
         writer.text(view.region()).i64(view.index()).i64(view.logTimeMs());
         key(view.job());

@@ -133,7 +133,7 @@ public interface VerifyView {
 
     /**
      * Whether apply follows {@code rule} in this state; planners must follow the same rules, or apply rejects their
-     * plans. An embedder's view that was written for release e3bee49 follows none.
+     * plans. An embedder's view that was written for release 0.1.0 follows none.
      */
     default boolean follows(ApplyRule rule) {
         return false;

@@ -81,7 +81,7 @@ final class SubmissionRulesTest {
         assertTrue(message.startsWith("Constraints[0].") && message.contains(expected), message);
     }
 
-    /** Release e3bee49 could place jobs with these conditions. */
+    /** Release 0.1.0 could place jobs with these conditions. */
     @ParameterizedTest(name = "{0} {1} {2}")
     @CsvSource(delimiter = '|', textBlock = """
             ${node.datacentre}   | !=      | dc1

@@ -64,7 +64,7 @@ final class FsmWorld {
         fsm = new EngineFsm(store, views::add, history, audit);
     }
 
-    /** A region at level 0, where apply behaves as in release e3bee49. */
+    /** A region at level 0, where apply behaves as in release 0.1.0. */
     static FsmWorld atLevel0() {
         return new FsmWorld(StateStore.ofEmptyLog());
     }

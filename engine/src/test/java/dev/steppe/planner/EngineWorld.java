@@ -74,7 +74,7 @@ public final class EngineWorld {
         return world;
     }
 
-    /** A region at level 0, where apply behaves as in release e3bee49. */
+    /** A region at level 0, where apply behaves as in release 0.1.0. */
     static EngineWorld atLevel0() {
         return new EngineWorld(StateStore.ofEmptyLog().view());
     }

@@ -370,7 +370,7 @@ final class PlannerTest {
         assertEquals(2, world.live(run.key()).size());
     }
 
-    /** Release e3bee49 created deployments for batch jobs. */
+    /** Release 0.1.0 created deployments for batch jobs. */
     @Test
     void continuesABatchJobAfterAFailedDeployment() {
         world.nodes(EngineWorld.node("n1", 4_000));

@@ -87,7 +87,7 @@ public final class ServerProcess {
         ServerWorld.Network network = ServerWorld.Network.plaintextOnLoopback(
                 new TcpLoops("raft", real.clock(), real.entropy().get(), halt),
                 new TcpLoops("forward", real.clock(), real.entropy().get(), halt));
-        // Uses only the API of release e3bee49, since this class also runs with its jar.
+        // Uses only the API of release 0.1.0, since this class also runs with its jar.
         ServerWorld world = new ServerWorld(real.clock(), real.wallClock(), real.entropy(), halt, network, view -> {});
         Integer maxLevel = Integer.getInteger("maxLevel"); // Set only for builds that know it.
         server = RegionServer.open(maxLevel == null ? config : config.withMaxLevel(maxLevel), world);

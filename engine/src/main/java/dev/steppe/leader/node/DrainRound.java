@@ -70,7 +70,7 @@ final class DrainRound {
 
     /** Selects the allocations of a draining node that need not wait for allocations of other nodes. */
     void visit(NodeRow node) {
-        Drain drain = node.drains().current(); // The drain is null if release e3bee49 set the node to draining.
+        Drain drain = node.drains().current(); // The drain is null if release 0.1.0 set the node to draining.
         boolean isForced = drain != null && drain.forceTimeMs() <= nowMs;
         if (drain != null && !isForced) {
             nextForceMs = Math.min(nextForceMs, drain.forceTimeMs());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param strategy how a new version moves over the regions
  * @param regions at least one, in rollout order, names unique
  * @param replaced the values of the submission that the copy of a region has replaced; null in the submission, and in
- *     copies that release e3bee49 made
+ *     copies that release 0.1.0 made
  * @param unscaledCounts in the copy of a region: the counts that scaled groups had before they were scaled, by group
  */
 public record Multiregion(
@@ -48,7 +48,7 @@ public record Multiregion(
         return strategy.onFailure();
     }
 
-    /** Whether release e3bee49 could read it. */
+    /** Whether release 0.1.0 could read it. */
     public boolean isBasic() {
         return strategy.isBasic() && replaced == null && unscaledCounts.isEmpty();
     }

@@ -106,7 +106,7 @@ public record RolloutStrategy(
                 maxParallel, onFailure, Waiting.DEFAULT, Waiting.DEFAULT, 0, Approval.NONE, Commit.FAST);
     }
 
-    /** Whether it only has values that release e3bee49 knew. */
+    /** Whether it only has values that release 0.1.0 knew. */
     public boolean isBasic() {
         return equals(of(maxParallel, onFailure));
     }

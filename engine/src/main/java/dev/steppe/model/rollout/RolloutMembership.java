@@ -90,7 +90,7 @@ public record RolloutMembership(
                 List.of());
     }
 
-    /** A membership with the defaults of all values that release e3bee49 did not know. */
+    /** A membership with the defaults of all values that release 0.1.0 did not know. */
     public RolloutMembership(
             String rolloutId,
             String region,
@@ -245,7 +245,7 @@ public record RolloutMembership(
                 history);
     }
 
-    /** The same membership as far as release e3bee49 knew it. */
+    /** The same membership as far as release 0.1.0 knew it. */
     public RolloutMembership toBasic() {
         return new RolloutMembership(
                 rolloutId,

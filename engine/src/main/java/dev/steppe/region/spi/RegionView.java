@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param regions the region list of the current version, in order; empty if it has none
  * @param deployment the rollout's deployment there, or in a probe the newest one of any rollout; null if there is none
  * @param level of the region's rules ({@link dev.steppe.model.config.ApplyRule}); 0 for a region that runs release
- *     e3bee49
+ *     0.1.0
  */
 public record RegionView(
         String region,

@@ -394,7 +394,7 @@ final class HeartbeatMonitorTest {
         assertEquals(60_000, returnTime("a", nowMs));
     }
 
-    /** A client of release e3bee49 reports changes only. */
+    /** A client of release 0.1.0 reports changes only. */
     @Test
     void waitsAMinuteForTheReportOfANodeThatComesBack() {
         put("a", NodeStatus.DOWN);

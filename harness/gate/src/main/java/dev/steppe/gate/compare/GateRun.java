@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * suspects: unless both builds repeat their count, their benchmarks are measured in a second round, which must agree.
  * Benchmarks that run the same code in both builds are timed last, and briefly. Owned by one thread.
  *
- * <p>{@code engine/docs/measure/gate.md#how-it-decides} has the rules and their numbers.
+ * <p>{@code engine/docs/measure/gate.md#how-it-decides} has the rules, and
+ * {@code engine/docs/internals/measuring.md#the-gate} has their numbers.
  */
 public final class GateRun {
     /** A mean of fewer operations is named among the limits. */
