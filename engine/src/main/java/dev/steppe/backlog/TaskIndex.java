@@ -48,7 +48,7 @@ public final class TaskIndex {
     }
 
     static @Nullable Found find(StateReads state, JobKey task) {
-        long hash = hashOf(task);
+        long hash = hashOf(task, state);
         ByteBuffer entries = ByteBuffer.wrap(entriesOf(state, bucketOf(hash)));
         for (int offset = 0; offset < entries.limit(); offset += ENTRY_BYTES) {
             if (entries.getInt(offset) == (int) hash) {
@@ -89,7 +89,7 @@ public final class TaskIndex {
 
     /** Makes the bucket of the task the current one; returns the bits of the hash that its entry has. */
     private int select(JobKey task) {
-        long hash = hashOf(task);
+        long hash = hashOf(task, state);
         if (bucketOf(hash) != bucket) {
             flush();
             bucket = bucketOf(hash);
@@ -127,9 +127,33 @@ public final class TaskIndex {
         return (int) (hash >>> (Long.SIZE - BUCKET_BITS));
     }
 
-    private static long hashOf(JobKey task) {
-        String id = task.id();
-        int last = id.length() - 1;
-        return new CanonicalHash(task.namespace()).text(id.substring(0, last)).value() ^ id.charAt(last);
+    private static long hashOf(JobKey task, StateReads state) {
+        if (!(state instanceof StateTx writer)) {
+            return new KeyHasher().hashOf(task);
+        }
+        KeyHasher cached = writer.cached(KeyHasher.class);
+        return (cached == null ? writer.cache(new KeyHasher()) : cached).hashOf(task);
+    }
+
+    /** Computes one digest for the keys in a row that differ only in their last character. */
+    private static final class KeyHasher {
+        private final CanonicalHash digest = new CanonicalHash();
+        private @Nullable JobKey previous;
+        private long stemHash;
+
+        long hashOf(JobKey task) {
+            String id = task.id();
+            int last = id.length() - 1;
+            if (previous == null
+                    || previous.id().length() != id.length()
+                    || !previous.id().regionMatches(0, id, 0, last)
+                    || !previous.namespace().equals(task.namespace())) {
+                stemHash = digest.text(task.namespace())
+                        .text(id.substring(0, last))
+                        .value();
+                previous = task;
+            }
+            return stemHash ^ id.charAt(last);
+        }
     }
 }
