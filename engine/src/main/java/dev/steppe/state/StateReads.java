@@ -741,6 +741,11 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return false;
     }
 
+    /** Whether any evaluation is PENDING or BLOCKED. */
+    public final boolean hasOpenEvaluations() {
+        return evaluations().hasOpen();
+    }
+
     /** Visits every PENDING or BLOCKED evaluation, ordered by id. */
     public final void forEachOpenEvaluation(Consumer<Evaluation> visitor) {
         evaluations()

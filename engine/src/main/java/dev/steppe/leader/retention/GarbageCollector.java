@@ -70,6 +70,12 @@ public final class GarbageCollector {
      */
     private static final long UPLOAD_PAUSE_MAX_MS = 240_000;
 
+    /**
+     * The next leader goes on from the time of the last entry. So while a job waits, a pass writes an entry after so
+     * long a silence, or an election would take the whole silence off that wait.
+     */
+    static final long SILENCE_MAX_MS = 600_000;
+
     private static final Cutoffs NOTHING = new Cutoffs(0, 0, 0, 0, 0);
 
     private final Retention retention;
@@ -360,7 +366,8 @@ public final class GarbageCollector {
         }
         if (earlyPass == null) {
             regularMs = retention.intervalMs() > 0 ? nowMs + retention.intervalMs() : Long.MAX_VALUE;
-            if (!hasProposed && lastMark(current).index() < current.index()) {
+            boolean hasUnrecordedWait = current.hasOpenEvaluations() && nowMs - current.logTimeMs() >= SILENCE_MAX_MS;
+            if (!hasProposed && (lastMark(current).index() < current.index() || hasUnrecordedWait)) {
                 proposeBatch(current, proposals); // An empty command still records the time, by which rows age.
             }
         } else if (!earlyPass.isOfPurgedJobs()) {

@@ -220,6 +220,11 @@ public final class Rows<T> {
         forEachOpenOrdinal(ordinal -> visitor.accept(at(ordinal)));
     }
 
+    /** Whether any row is open. */
+    public boolean hasOpen() {
+        return pages.rowCount() > 0;
+    }
+
     /** Visits the ordinal of every open row, in order of ids. */
     public void forEachOpenOrdinal(IntConsumer visitor) {
         for (int i = 0; i < pages.rowCount(); i++) {

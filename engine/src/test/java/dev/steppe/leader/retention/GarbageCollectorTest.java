@@ -141,6 +141,22 @@ final class GarbageCollectorTest {
     }
 
     @Test
+    void recordsTheTimeInAQuietRegionOnlyWhileAJobWaits() {
+        collector.start(view, nowMs);
+        apply(new Command.RegisterNodes(List.of(StateSamples.node("a", "dc1", new Resources(100, 100, 100)))));
+        passUntil(10 * HOUR_MS);
+        long quietIndex = view.index();
+        passUntil(12 * HOUR_MS);
+        assertEquals(quietIndex, view.index());
+
+        apply(new Command.Submit(StateSamples.job("waiting", 1, 10), Command.ANY_INDEX, 0));
+        passUntil(19 * HOUR_MS);
+
+        assertTrue(nowMs - view.logTimeMs() <= GarbageCollector.SILENCE_MAX_MS);
+        assertEquals(7 * 6, view.index() - quietIndex, 3);
+    }
+
+    @Test
     void takesYoungRowsWhenForcedTo() {
         Job job = runAndStop();
         collector.start(view, nowMs);
