@@ -26,9 +26,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the {@linkplain WaitKind waits} of one job in the queue, for its line in a {@link QueueReport} and for its
- * state. Accounts are judged as they are now, since a job is not planned again while one is in its way. For nodes, a
- * blocked evaluation keeps the reasons of its last attempt. Used by one thread.
+ * Finds the {@linkplain WaitKind waits} of one job in the queue, for its line in a {@link QueueReport}, for its state
+ * and for a dry run. Accounts are judged as they are now, since a job is not planned again while one is in its way. For
+ * nodes, a blocked evaluation keeps the reasons of its last attempt. Used by one thread.
  */
 public final class WaitReport {
     private final QueueEntry entry;
@@ -66,6 +66,20 @@ public final class WaitReport {
                 .map(wait -> wait.reason() == JobState.Reason.CAPACITY ? report.withAccount(wait) : wait)
                 .sorted(JobState.Wait.ORDER)
                 .toList());
+    }
+
+    /** What a job would wait for whose dry run has these failures. Each text completes "the job waits for". */
+    public static List<String> textsOfDryRun(Job job, List<GroupFailure> failures, StateView view) {
+        List<GroupFailure> lacking = failures.stream()
+                .filter(failure -> !KeptTimeLimits.isOnlyReasonOf(failure))
+                .toList();
+        List<Wait> waits = new ArrayList<>();
+        addNodes(job, lacking, view, waits);
+        lacking.forEach(failure -> waits.addAll(lackedAccounts(failure)));
+        if (lacking.stream().anyMatch(failure -> failure.restrictions().contains(Claim.ACCOUNT))) {
+            waits.add(WaitKind.TURN.alone());
+        }
+        return waits.stream().map(Wait::text).distinct().toList();
     }
 
     private static boolean hasAccounts(Job job, StateView view) {
@@ -114,13 +128,7 @@ public final class WaitReport {
         List<GroupFailure> failures = blocked.failures().stream()
                 .filter(failure -> !KeptTimeLimits.isOnlyReasonOf(failure))
                 .toList();
-        failures.stream()
-                .filter(failure -> failure.quotaShortage() == null)
-                .forEach(failure -> addNodes(failure, waits));
-        Topology topology = Domains.topologyOf(entry.job, view);
-        if (topology.isRequired() && failures.stream().anyMatch(failure -> failure.nodesExhausted() > 0)) {
-            waits.add(WaitKind.DOMAIN.of(topology.attribute()));
-        }
+        addNodes(entry.job, failures, view, waits);
         Collection<Wait> usedUp = accounts.usedUp(entry, blocked);
         Collection<Wait> claimed = usedUp.isEmpty() ? claimedAccounts() : List.of();
         waits.addAll(usedUp);
@@ -134,6 +142,16 @@ public final class WaitReport {
             waits.add((accounts.knowsClaims() ? WaitKind.ANY_NODE : WaitKind.TURN_OR_NODE).alone());
         }
         return waits;
+    }
+
+    private static void addNodes(Job job, List<GroupFailure> failures, StateView view, List<Wait> waits) {
+        failures.stream()
+                .filter(failure -> failure.quotaShortage() == null)
+                .forEach(failure -> addNodes(failure, waits));
+        Topology topology = Domains.topologyOf(job, view);
+        if (topology.isRequired() && failures.stream().anyMatch(failure -> failure.nodesExhausted() > 0)) {
+            waits.add(WaitKind.DOMAIN.of(topology.attribute()));
+        }
     }
 
     private static void addNodes(GroupFailure failure, List<Wait> waits) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.JobDiff;
 import dev.steppe.agent.object.JobPlan;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -28,7 +29,9 @@ final class PlanText {
         });
         PlacementFailures.print(Objects.requireNonNullElse(plan.failedTgAllocs(), Map.of()), text);
         if (plan.queue() != null) {
-            text.line("the job would wait as " + plan.queue().text());
+            List<String> waits = Objects.requireNonNullElse(plan.waitsFor(), List.of()); // An older agent names none.
+            text.line("the job would wait as " + plan.queue().text()
+                    + (waits.isEmpty() ? "" : ", for " + String.join(", ", waits)));
         }
     }
 

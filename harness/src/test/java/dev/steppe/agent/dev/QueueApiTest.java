@@ -67,6 +67,7 @@ final class QueueApiTest {
         assertEquals(
                 json("{'NodePool':'default','Place':2,'QueueLength':2}"),
                 plan.path("Queue").toString());
+        assertEquals(json("['its turn']"), plan.path("WaitsFor").toString());
         assertEquals(
                 json("{'reserved for a job ahead in the queue':1}"),
                 plan.at("/FailedTGAllocs/g/DimensionExhausted").toString());

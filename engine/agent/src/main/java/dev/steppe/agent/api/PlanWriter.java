@@ -12,10 +12,12 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.timetable.Timetable;
+import dev.steppe.queue.WaitReport;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.Predicate;
@@ -82,11 +84,22 @@ public final class PlanWriter {
                 new JobPlan.Annotations(updates, preempted(run, options.namespaces())),
                 failures.isEmpty() ? null : failures,
                 place == null ? null : ApiQueue.Place.of(place),
+                place == null ? null : waitsFor(run, job),
                 options.explanation() == null ? null : options.explanation().unplaced(run),
                 nextLaunch(job, options.nowMs()),
                 options.warnings(),
                 rows.view().index(),
                 options.checkIndex());
+    }
+
+    private List<String> waitsFor(DryRun run, Job job) {
+        return WaitReport.textsOfDryRun(
+                job,
+                run.groups().stream()
+                        .map(GroupPlan::failure)
+                        .filter(Objects::nonNull)
+                        .toList(),
+                rows.view());
     }
 
     private List<ApiAllocation.Stub> preempted(DryRun run, Predicate<String> namespaces) {

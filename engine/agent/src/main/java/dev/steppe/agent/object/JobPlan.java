@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the submission of a job would do.
  *
+ * @param waitsFor what the job would wait for, in the words of the queue; null if it would not wait
  * @param unplaced null unless the request wants an explanation
  * @param checkIndex what {@code CheckIndexes} of a later submission must have for this region
  */
@@ -19,6 +20,7 @@ public record JobPlan(
         Annotations annotations,
         @Nullable Map<String, PlacementFailure> failedTgAllocs,
         @Omitted ApiQueue.@Nullable Place queue,
+        @Omitted @Nullable List<String> waitsFor,
         @Omitted @Nullable List<ApiPlacement.Group> unplaced,
         @Nullable String nextPeriodicLaunch,
         String warnings,
