@@ -38,6 +38,7 @@ import dev.steppe.command.Submission;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
+import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
@@ -758,6 +759,10 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         return propose(new Command.SetSchedulerConfig(Required.value("config", config)));
     }
 
+    RegionServer server() {
+        return server;
+    }
+
     @Override
     public CompletableFuture<EngineAnswer> setReservation(ReservationConfig config) {
         return setQueue(QueueSettings.OF_REGION.put("", Required.value("config", config), Command.ANY_INDEX));
@@ -765,10 +770,16 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> setReservation(String nodePool, @Nullable ReservationConfig config) {
+        return setOfPool(QueueSettings.OF_POOLS, nodePool, config);
+    }
+
+    /** Stores a setting of a node pool together with the pool, which owns it; null removes the setting. */
+    private <T> CompletableFuture<EngineAnswer> setOfPool(
+            KeyValueTable<String, T> table, String nodePool, @Nullable T setting) {
         Required.value("nodePool", nodePool);
-        Write row = config == null
-                ? QueueSettings.OF_POOLS.delete(nodePool, Command.ANY_INDEX)
-                : QueueSettings.OF_POOLS.put(nodePool, config, Command.ANY_INDEX);
+        Write row = setting == null
+                ? table.delete(nodePool, Command.ANY_INDEX)
+                : table.put(nodePool, setting, Command.ANY_INDEX);
         return leader.onceCurrent(view -> propose(new Command.WithKeyValues(
                 new Command.PutNodePool(view.pool(nodePool)), new Command.WriteKeyValues(List.of(row)))));
     }
@@ -789,12 +800,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> setTimeLimits(String nodePool, @Nullable TimeLimitPolicy policy) {
-        Required.value("nodePool", nodePool);
-        Write row = policy == null
-                ? TimeLimitSettings.OF_POOLS.delete(nodePool, Command.ANY_INDEX)
-                : TimeLimitSettings.OF_POOLS.put(nodePool, policy, Command.ANY_INDEX);
-        return leader.onceCurrent(view -> propose(new Command.WithKeyValues(
-                new Command.PutNodePool(view.pool(nodePool)), new Command.WriteKeyValues(List.of(row)))));
+        return setOfPool(TimeLimitSettings.OF_POOLS, nodePool, policy);
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.queue.QueueView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,10 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ExpectedStartPropertyTest {
     private static final int JOB_COUNT = 60;
     private static final int NODES_PER_RACK = 4;
-    /**
-     * The real leader has a duty cycle at every tick and every end, also while nothing happens. Arrivals, time limits
-     * and waits are whole ticks, so it meets its deadlines on time, and many allocations end together.
-     */
+    /** With an odd seed, arrivals and time limits are whole ticks, so many allocations end together. */
     private static final Duration TICK = Duration.ofMinutes(10);
 
     @AutoClose
@@ -61,8 +59,11 @@ final class ExpectedStartPropertyTest {
     private final Set<AllocationId> changed = new LinkedHashSet<>();
     private final Set<AllocationId> started = new HashSet<>();
     private final TreeMap<Instant, List<Allocation>> ends = new TreeMap<>();
+    /** A real leader meets its deadlines on time, so the clock stops at each of them, and at every tick and end. */
     private final TreeSet<Instant> cycles = new TreeSet<>();
+
     private final Map<JobKey, Instant> nextStarts = new HashMap<>();
+    private boolean hasTicks;
 
     static IntStream seeds() {
         return IntStream.rangeClosed(1, 8);
@@ -83,17 +84,23 @@ final class ExpectedStartPropertyTest {
     @MethodSource("seeds")
     void foretellsEveryStartWithinAMinute(int seed) {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+        hasTicks = seed % 2 == 1;
         engine.watch(change -> change.allocations().forEach(row -> changed.add(row.id())), Runnable::run);
         String settings = configure(random);
         for (int i = 0; i < JOB_COUNT; i++) {
             manual.submit(randomJob("j" + i, random));
-            runUntil(manual.now().plus(TICK.multipliedBy(random.nextInt(4) / 3)));
+            noteDeadlinesOfWait();
+            Instant next = manual.now()
+                    .plus(
+                            hasTicks
+                                    ? TICK.multipliedBy(random.nextInt(4) / 3)
+                                    : Duration.ofSeconds(random.nextInt(300)));
+            cycles.add(next);
+            runUntil(next);
         }
 
         List<WaitingJob> waiting = engine.queue().jobs();
         nextStarts.clear();
-        // A job may also start between two ticks, when a reservation without a known start lets longer work backfill.
-        waiting.forEach(job -> job.expectedStart().time().ifPresent(cycles::add));
         while (!ends.isEmpty() && !waiting.stream().allMatch(job -> nextStarts.containsKey(job.job()))) {
             runUntil(ends.firstKey());
         }
@@ -162,7 +169,9 @@ final class ExpectedStartPropertyTest {
         }
         task = random.nextInt(5) == 0 ? task.withLimit("seats", 1) : task;
         Job job = ManualEngine.batch(id, random.nextBoolean() ? 1 : 2 + random.nextInt(3), task);
-        Duration limit = TICK.multipliedBy(3 + random.nextInt(36));
+        Duration limit = hasTicks
+                ? TICK.multipliedBy(3 + random.nextInt(36))
+                : Duration.ofSeconds(1_800 + random.nextInt(21_600));
         job = job.withGroups(List.of(job.groups().get(0).withMaxRunDuration(limit)))
                 .withKey(new JobKey("t" + random.nextInt(3), id))
                 .withPriority(random.nextInt(8) == 0 ? 70 : 50);
@@ -179,6 +188,7 @@ final class ExpectedStartPropertyTest {
         while (manual.now().isBefore(until)) {
             cycles.add(begin.plus(
                     TICK.multipliedBy(Duration.between(begin, manual.now()).dividedBy(TICK) + 1)));
+            noteRenewal();
             Instant next = cycles.higher(manual.now());
             manual.pass(Duration.between(manual.now(), next).toMillis());
             actAsClients();
@@ -187,6 +197,22 @@ final class ExpectedStartPropertyTest {
             }
             ends.remove(next);
             actAsClients();
+        }
+    }
+
+    /** For a job that begins to wait now: the times at which it may count as waiting for long, or go by its age. */
+    private void noteDeadlinesOfWait() {
+        for (Duration wait : List.of(TICK, Duration.ofHours(2), Duration.ofHours(6), Duration.ofHours(12))) {
+            cycles.add(manual.now().plus(wait));
+        }
+    }
+
+    /** The next time at which a reservation without a known start lets longer work backfill. */
+    private void noteRenewal() {
+        QueueView queue = ((EmbeddedEngine) engine).server().queueView();
+        if (queue != null && queue.schedule().renewalMs() != Long.MAX_VALUE) {
+            cycles.add(Instant.ofEpochMilli(
+                    queue.view().timeline().wallMs(queue.schedule().renewalMs())));
         }
     }
 
@@ -209,6 +235,7 @@ final class ExpectedStartPropertyTest {
             cycles.add(end);
         }
         if (row.isShuttingDown()) {
+            noteDeadlinesOfWait();
             ends.values().forEach(due -> due.removeIf(other -> other.id().equals(row.id())));
             engine.report(row.nodeId(), List.of(AllocationReport.complete(row.id())));
         }
