@@ -2,6 +2,7 @@ package dev.steppe.claim;
 
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The claims of waiting jobs, retries and queued moves on the nodes and quotas in one view, from which planners keep
- * other jobs ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
+ * other jobs ({@code engine/docs/internals/queue.md#claims}). Immutable; the leader publishes it with that view.
  *
  * <p>A claim holds amounts of a node (CPU, memory, disk, cores, devices, static ports) and of a quota; the rest is open
  * to all. An allocation passes its part of a quota on to its replacement, except that lost batch work yields to claims.
@@ -109,6 +110,13 @@ public final class Claims {
     /** A copy with the room that jobs keep for their retries. */
     public Claims beside(RetryHolds newRetries) {
         return newRetries.isEmpty() ? this : new Claims(this, order, holds, newRetries, yieldingGang);
+    }
+
+    /** The claims as a job of this type meets them; see {@link RetryHolds#bind}. */
+    public Claims metBy(JobType type) {
+        return retries.isEmpty() || RetryHolds.bind(type)
+                ? this
+                : new Claims(this, order, holds, RetryHolds.NONE, yieldingGang);
     }
 
     /** A copy in which this gang has to stop its members; null = no gang has to. */

@@ -1,6 +1,7 @@
 package dev.steppe.claim;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.state.StateView;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * ({@code engine/docs/jobs/queue.md#retries}). Immutable.
  *
  * <p>A hold binds the jobs behind its position, whatever the shares say. In return, their claims do not bind the holder
- * where it keeps room, or both would wait for each other. Reservations plan as if the room were free.
+ * where it keeps room, or both would wait for each other. A reservation behind a hold plans as if the retry were
+ * running without a time limit.
  */
 public final class RetryHolds {
     /** No job keeps room. */
@@ -34,6 +36,11 @@ public final class RetryHolds {
     public RetryHolds(Map<String, List<OfNode>> byNodeId, List<OfAccount> ofAccounts) {
         this.byNodeId = byNodeId;
         this.ofAccounts = ofAccounts;
+    }
+
+    /** Whether holds bind a job of this type. A job that runs on every node passes them, in its accounts too. */
+    public static boolean bind(JobType type) {
+        return !type.isOnEveryNode();
     }
 
     public boolean isEmpty() {

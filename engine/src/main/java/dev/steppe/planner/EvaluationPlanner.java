@@ -112,7 +112,8 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     }
 
     /** Leaves to the jobs ahead in the queue their nodes and their part of the quota. */
-    void yieldTo(Claims all, @Nullable JobVersion job, QueuePosition position) {
+    void yieldTo(Claims published, @Nullable JobVersion job, QueuePosition position) {
+        Claims all = published.metBy(evaluation.type());
         allClaims = all;
         this.position = position;
         extending = job != null && TimeExtensions.matter(all, job) ? job : null;

@@ -296,7 +296,7 @@ final class Account {
         Predicate<Precedence> binds = Promise.binding(counted, waiter.job, waiter.position);
         long endMs = Ending.after(nowMs, waiter.runMs());
         Usage sum = Usage.NONE;
-        if (!kept.isEmpty()) {
+        if (!kept.isEmpty() && RetryHolds.bind(waiter.row.type())) {
             binds = owner.retries().narrow(binds, waiter.job, id.claimName());
             Usage all = owner.retries().against(waiter.job, waiter.position, id.claimName());
             sum = id.partOf(all, all.amounts());
@@ -316,7 +316,9 @@ final class Account {
         if (!mayRetry || !id.mayHaveCaused(Objects.requireNonNull(waiter.shortfall))) {
             return false;
         }
-        Usage all = failedUnder.onQuota(id.claimName(), waiter.job, waiter.position, waiter.runMs());
+        Usage all = failedUnder
+                .metBy(waiter.row.type())
+                .onQuota(id.claimName(), waiter.job, waiter.position, waiter.runMs());
         Usage then = id.partOf(all, all.amounts());
         QuotaClaim own = grants.get(waiter);
         Usage now = grantedBefore(waiter).plus(binding(waiter, nowMs)).minus(own == null ? Usage.NONE : own.amounts());

@@ -167,8 +167,8 @@ final class AccountReport {
         if (claims == null) {
             return budgetOf(account);
         }
-        Usage claimed = claims.onQuota(
-                account.claimName(), entry.key(), entry.positionAt(nowMs), QuotaClaim.runMsOf(entry.job));
+        Usage claimed = claims.metBy(entry.job.type())
+                .onQuota(account.claimName(), entry.key(), entry.positionAt(nowMs), QuotaClaim.runMsOf(entry.job));
         return budgetOf(account).after(account.partOf(claimed, claimed.amounts()));
     }
 

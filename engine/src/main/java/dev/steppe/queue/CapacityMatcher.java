@@ -280,7 +280,9 @@ final class CapacityMatcher {
     @SuppressWarnings("ReferenceEquality") // Each change makes a new object.
     void onRetries(RetryHolds retries) {
         if (retries != claims.retries()) {
+            RetryHolds before = claims.retries();
             claims.keep(retries, parts.view());
+            retries.ordinalsUnlike(before, parts.view()).stream().forEach(reservations::onRetryHold);
             parts.accounts().keep(retries);
         }
     }

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps the candidates by their {@link Competitors}, and makes the first few of each the holders of a
- * {@link SchedulePass}. Owned by {@link ReservationTracker}.
+ * Keeps the candidates by their {@link Competitors}, and makes the first few of each the {@link Holders}. Owned by
+ * {@link ReservationTracker}.
  */
 final class Contenders implements SchedulePass.Listener {
     /** So many unplaceable jobs try again in one choice. */
@@ -60,7 +60,7 @@ final class Contenders implements SchedulePass.Listener {
         }
     }
 
-    /** Call it before the pass removes the candidate. */
+    /** Call it before the candidate leaves the {@link Holders}. */
     void remove(Candidate candidate) {
         Competitors group = candidate.competitors;
         Candidate before = candidate.line.all.lower(candidate);
@@ -127,8 +127,8 @@ final class Contenders implements SchedulePass.Listener {
         unsettled.add(candidate.competitors);
     }
 
-    @Override
-    public void onEndOfWait(Account account) {
+    /** A holder has stopped waiting for room in the account. */
+    void onEndOfWait(Account account) {
         Set<Competitors> behind = behindAccounts.remove(account);
         if (behind != null) {
             behind.stream().filter(group -> !group.lines().isEmpty()).forEach(unsettled::add);
@@ -141,7 +141,7 @@ final class Contenders implements SchedulePass.Listener {
     }
 
     /** Makes the choices that are due, as far as the budget goes. Returns whether it has made any. */
-    boolean choose(SchedulePass pass, int lowestPriority) {
+    boolean choose(Holders holders, int lowestPriority) {
         if (areAllUnsettled && budget.allowsMore()) {
             areAllUnsettled = false;
             unsettled.addAll(groups.values());
@@ -160,7 +160,7 @@ final class Contenders implements SchedulePass.Listener {
             if (isWide && group.hasNodeHolder() && !budget.allows(Extra.WIDE_CHOICE)) {
                 postponed.add(group);
             } else {
-                long units = choose(group, pass, lowestPriority);
+                long units = choose(group, holders, lowestPriority);
                 budget.spend(units);
                 budget.charge(Extra.WIDE_CHOICE, isWide ? units : 0);
                 hasChosen = true;
@@ -170,7 +170,7 @@ final class Contenders implements SchedulePass.Listener {
     }
 
     /** Returns the cost. */
-    private long choose(Competitors group, SchedulePass pass, int lowestPriority) {
+    private long choose(Competitors group, Holders holders, int lowestPriority) {
         HolderChoice choice = new HolderChoice(group, rivals, lowestPriority);
         List<Candidate> chosen = new ArrayList<>(choice.holders());
         Set<Candidate> isChosen = new HashSet<>(chosen); // look-up only
@@ -185,8 +185,8 @@ final class Contenders implements SchedulePass.Listener {
             }
         }
         group.holders = chosen;
-        dropped.forEach(pass::remove);
-        chosen.stream().filter(holder -> !holder.isHolder).forEach(pass::add);
+        dropped.forEach(holders::remove);
+        chosen.stream().filter(holder -> !holder.isHolder).forEach(holders::add);
         for (Account account : choice.awaited()) {
             behindAccounts.computeIfAbsent(account, _ -> new LinkedHashSet<>()).add(group);
         }

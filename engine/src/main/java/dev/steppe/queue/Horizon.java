@@ -48,7 +48,7 @@ record Horizon(
      * @param startMs {@link Ending#NEVER} if there is none
      * @param afterMs see {@link NodeClaim.Span}
      * @param beside what the holders ahead have of the node then
-     * @param notBeforeMs until when the last holder that it follows lets others backfill
+     * @param notBeforeMs until when the last holder that it follows lets others backfill, or the start without retries
      */
     record Opening(long startMs, long afterMs, NodeAmounts beside, long notBeforeMs) {}
 
@@ -118,6 +118,7 @@ record Horizon(
     Opening opening(int ordinal, NodeAmounts need) {
         NodeOutlook outlook = outlook(ordinal);
         List<Reservation> ahead = parts.claims().aheadOf(precedence(), ordinal);
+        NodeAmounts kept = keptForRetries(ordinal);
         // From the latest end backwards, as long as the need fits beside those that end later.
         NodeAmounts beside = NodeAmounts.NONE;
         Opening best = null;
@@ -126,19 +127,42 @@ record Horizon(
             if ((afterMs == 0 || mayFollow(afterMs)) && (best == null || afterMs < best.afterMs)) {
                 boolean hasPorts =
                         need.staticPorts().isEmpty() || Collections.disjoint(beside.staticPorts(), need.staticPorts());
-                long startMs = hasPorts ? Math.max(afterMs, outlook.startMs(need.plus(beside), nowMs)) : Ending.NEVER;
+                NodeAmounts all = need.plus(beside);
+                long soonestMs = hasPorts ? Math.max(afterMs, outlook.startMs(all, nowMs)) : Ending.NEVER;
+                long startMs = Math.max(soonestMs, startMsBeside(kept, all, outlook));
                 if (best != null && startMs > best.startMs) {
                     break;
                 }
+                long notBeforeMs = afterMs == 0 ? Promise.UNKNOWN : ahead.get(i).startMs();
                 best = new Opening(
-                        startMs,
-                        afterMs,
-                        beside,
-                        afterMs == 0 ? Promise.UNKNOWN : ahead.get(i).startMs());
+                        startMs, afterMs, beside, soonestMs < startMs ? Math.max(notBeforeMs, soonestMs) : notBeforeMs);
             }
             beside = i < ahead.size() ? beside.plus(ahead.get(i).amounts()) : beside;
         }
         return Objects.requireNonNull(best);
+    }
+
+    /** When {@code need} is free beside retries, which will use their room until nobody knows when; 0 without any. */
+    private long startMsBeside(NodeAmounts kept, NodeAmounts need, NodeOutlook outlook) {
+        if (kept.equals(NodeAmounts.NONE)) {
+            return 0;
+        }
+        return Collections.disjoint(kept.staticPorts(), need.staticPorts())
+                ? Math.min(Ending.SOME_TIME, outlook.startMs(need.plus(kept), nowMs))
+                : Ending.SOME_TIME;
+    }
+
+    /** What jobs ahead of the waiter keep of the node for their retries. */
+    NodeAmounts keptForRetries(int ordinal) {
+        return parts.claims().retries().against(waiter.job, waiter.position, ordinal, parts.view());
+    }
+
+    /** Whether {@code need} fits on the node only after the retry of a job ahead has run. */
+    boolean awaitsRetry(int ordinal, NodeAmounts need) {
+        NodeAmounts kept = keptForRetries(ordinal);
+        return !kept.equals(NodeAmounts.NONE)
+                && (!outlook(ordinal).roomAtLast().minus(kept).covers(need)
+                        || !Collections.disjoint(kept.staticPorts(), need.staticPorts()));
     }
 
     /** What stays in use of the account. The waiter's own service makes room only for placements that stop it. */

@@ -12,6 +12,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.ExpectedStart;
@@ -284,8 +285,11 @@ public final class QueueReport {
         }
         Map<JobKey, Reserved> reserved = new TreeMap<>();
         startsMs.forEach((job, byNode) -> {
+            // A node that is away looks empty, but nobody knows when it returns.
+            boolean areReady = byNode.keySet().stream()
+                    .allMatch(id -> Objects.requireNonNull(view.node(id)).status() == NodeStatus.READY);
             long startMs = byNode.values().stream()
-                    .filter(logTimeMs -> logTimeMs != NodeClaim.Reservation.UNKNOWN)
+                    .filter(logTimeMs -> areReady && logTimeMs != NodeClaim.Reservation.UNKNOWN)
                     .mapToLong(logTimeMs -> view.timeline().wallMs(logTimeMs, view.index()))
                     .min()
                     .orElse(0);

@@ -51,6 +51,14 @@ final class ReservationPlanner {
         this.budget = budget;
     }
 
+    QueueParts parts() {
+        return parts;
+    }
+
+    PlanningBudget budget() {
+        return budget;
+    }
+
     /** The calendar as the holder's present booking sees it. */
     Horizon horizonOf(Candidate holder, long nowMs) {
         return horizonOf(holder, holder.booking.terms(), UnknownStarts.NONE, nowMs);
@@ -107,7 +115,7 @@ final class ReservationPlanner {
     /** A job that has waited for long must not start over because a node has missed some heartbeats. */
     private boolean awaitsNode(Candidate holder, long nowMs) {
         Booking booking = holder.booking;
-        return (holder.waiter.resumes || nowMs - holder.waiter.sinceMs >= BookingDraft.LONG_WAIT_MS)
+        return nowMs - holder.waiter.sinceMs >= BookingDraft.LONG_WAIT_MS
                 && holder.goesOn()
                 && booking.holdsNodes()
                 && booking.count() == booking.search().foundCount()

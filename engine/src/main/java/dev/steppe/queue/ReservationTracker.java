@@ -35,7 +35,7 @@ final class ReservationTracker {
     private final Rivals rivals;
     private final ReservationPlanner planner;
     private final Contenders contenders;
-    private final SchedulePass pass;
+    private final Holders holders;
     private final PlanningBudget budget = new PlanningBudget();
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only
     private final TreeSet<Candidate> notYetDue = new TreeSet<>(
@@ -44,6 +44,10 @@ final class ReservationTracker {
     private final Map<JobKey, Booking> earlier = new HashMap<>();
     /** Whether the earlier queue had the same view, and so the same settings and shares. */
     private boolean isCopy;
+
+    private SchedulePass.Rest rest = SchedulePass.Rest.NONE;
+    /** How many holders the budget lets hold nodes. */
+    private int placeCount;
 
     private boolean mustReorder;
     private boolean hasMoreDue;
@@ -54,7 +58,7 @@ final class ReservationTracker {
         rivals = new Rivals(parts);
         planner = new ReservationPlanner(parts, rivals, budget);
         contenders = new Contenders(parts, rivals, budget);
-        pass = new SchedulePass(parts, planner, new Turns(parts, rivals), budget, contenders);
+        holders = new Holders(parts, new Turns(parts, rivals), budget, contenders::onEndOfWait);
         previous.bookings().forEach(booking -> earlier.put(booking.precedence().job(), booking));
         isCopy = previous.viewIndex() == parts.view().index();
         planner.lowestPriority = previous.lowestPriority();
@@ -63,12 +67,12 @@ final class ReservationTracker {
 
     /** Whether {@link #schedule} has other bookings than at its last call. */
     boolean hasChanged() {
-        return pass.hasNewBookings();
+        return holders.hasNewBookings();
     }
 
     /** The schedule after the last {@link #settle}. */
     Schedule schedule() {
-        return new Schedule(parts.view().index(), pass.bookings(), planner.lowestPriority, planner.serviceStopMs);
+        return new Schedule(parts.view().index(), holders.bookings(), planner.lowestPriority, planner.serviceStopMs);
     }
 
     /** The waiter is new, or has new demands. It keeps its booking while it still needs that much. */
@@ -91,10 +95,10 @@ final class ReservationTracker {
         boolean hasProgressed = booking.search().wantedCount() != waiter.allocationCount();
         boolean needsLess = waiter.allocationCount() < booking.count() - known.placed.size();
         if (needsLess || !parts.reader().isPlain(waiter) || (hasProgressed && rivals.hasShares())) {
-            pass.mark(known, Urgency.MUST_SEARCH);
+            holders.mark(known, Urgency.MUST_SEARCH);
             mustReorder |= hasProgressed && rivals.hasShares();
         } else {
-            pass.mark(known, hasProgressed && !booking.awaitsAccount() ? Urgency.MAY_GAIN : Urgency.NONE);
+            holders.mark(known, hasProgressed && !booking.awaitsAccount() ? Urgency.MAY_GAIN : Urgency.NONE);
         }
     }
 
@@ -134,7 +138,7 @@ final class ReservationTracker {
                 before.byAge(),
                 keepsTurn ? before.yieldsTo() : null,
                 keepsTurn ? before.turn() : candidate.booking.precedence().turn());
-        pass.resume(
+        holders.resume(
                 candidate,
                 booking.carriedInto(parts.view()).with(precedence),
                 isCopy ? Urgency.NONE : Urgency.MUST_SEARCH);
@@ -148,7 +152,7 @@ final class ReservationTracker {
             return;
         }
         contenders.remove(candidate);
-        pass.remove(candidate);
+        holders.remove(candidate);
         notYetDue.remove(candidate);
         if (rivals.remove(candidate.namespace())) {
             contenders.unsettleAll();
@@ -167,7 +171,7 @@ final class ReservationTracker {
             planner.lowestPriority = priority;
             budget.beginAnew();
             contenders.unsettleAll();
-            pass.onLowerPriority();
+            holders.onLowerPriority();
         }
     }
 
@@ -182,7 +186,7 @@ final class ReservationTracker {
         budget.onRows(view.journal().rowCount());
         rivals.forgetExtremes();
         isCopy = false;
-        if (pass.isEmpty()) {
+        if (holders.isEmpty()) {
             return;
         }
         // Only the planner knows what a paused or failed deployment means for the slots of its job.
@@ -190,20 +194,27 @@ final class ReservationTracker {
             Deployment deployment = view.deployment(id);
             Candidate candidate = deployment == null ? null : candidates.get(deployment.job());
             if (candidate != null && candidate.isHolder) {
-                pass.mark(candidate, Urgency.MAY_GAIN);
+                holders.mark(candidate, Urgency.MAY_GAIN);
             }
         }
     }
 
     /** The node is new, or has changed. */
     void onNode(int ordinal) {
-        pass.onNode(ordinal);
+        holders.onNode(ordinal);
         onGrowth();
+    }
+
+    /** Jobs keep other room of the node for their retries than before. */
+    void onRetryHold(int ordinal) {
+        if (!holders.isEmpty()) {
+            holders.onRetryHold(ordinal);
+        }
     }
 
     /** These ordinals mean other nodes in the current view, or none. */
     void onRenumbering(BitSet ordinals) {
-        pass.onRenumbering(ordinals);
+        holders.onRenumbering(ordinals);
     }
 
     /** The shares have changed with the weights. */
@@ -215,15 +226,15 @@ final class ReservationTracker {
     /** There may be more than before when all batch work has ended. */
     void onGrowth() {
         contenders.onGrowth();
-        pass.onGrowth();
+        holders.onGrowth();
     }
 
     /** An allocation of the node is new, or may have freed something. */
     void onAllocation(AllocationCursor now, int ordinal, boolean isNew, boolean hasFreed) {
         rivals.onUse(now.job().namespace());
         JobVersion job = parts.view().job(now.job());
-        if (isNew && !pass.isEmpty()) {
-            pass.onBusier(ordinal, job != null && !job.spec().type().runsToCompletion());
+        if (isNew && !holders.isEmpty()) {
+            holders.onBusier(ordinal, job != null && !job.spec().type().runsToCompletion());
             Candidate own = candidates.get(now.job());
             // If far more allocations wait than it has slots, these take the slots over.
             if (own != null && own.waiter.allocationCount() <= 2 * own.booking.count()) {
@@ -233,8 +244,8 @@ final class ReservationTracker {
         if (!hasFreed) {
             return;
         }
-        if (!pass.isEmpty()) {
-            pass.onSooner(ordinal);
+        if (!holders.isEmpty()) {
+            holders.onSooner(ordinal);
         }
         budget.onEnd();
         contenders.onEnd();
@@ -261,18 +272,28 @@ final class ReservationTracker {
             contenders.unsettleAll();
         }
         if ((rivals.hasChanges() && !isCopy) || mustReorder) {
-            pass.reorder(null);
+            holders.reorder(null);
         }
         rivals.clearChanges();
         mustReorder = false;
 
         // A search may show that a holder takes no place, or that it does, which calls for another choice.
         do {
-            contenders.choose(pass, planner.lowestPriority);
-            if (pass.isDue(nowMs)) {
-                pass.run(nowMs);
+            contenders.choose(holders, planner.lowestPriority);
+            if (isPassDue(nowMs)) {
+                rest = new SchedulePass(holders, planner, contenders, placeCount).run(nowMs);
             }
-        } while (budget.allowsMore() && (contenders.hasBacklog() || pass.isDue(nowMs) || contenders.retry()));
+        } while (budget.allowsMore() && (contenders.hasBacklog() || isPassDue(nowMs) || contenders.retry()));
+    }
+
+    /** Allocates nothing. */
+    private boolean isPassDue(long nowMs) {
+        int newPlaceCount = budget.holdersMax(!holders.changes().nodes.isEmpty());
+        if (newPlaceCount != placeCount) {
+            placeCount = newPlaceCount;
+            holders.mark();
+        }
+        return holders.isMarked() || rest.isDue(nowMs, budget);
     }
 
     private boolean isAnyDue(long nowMs) {
@@ -283,18 +304,19 @@ final class ReservationTracker {
         candidate.isDue = true;
         contenders.admit(candidate);
         if (candidate.isHolder && !candidate.booking.search().wasDue()) {
-            pass.mark(candidate, Urgency.MUST_SEARCH);
+            holders.mark(candidate, Urgency.MUST_SEARCH);
         }
     }
 
     /** Whether the last {@link #settle} has ended only because its duty cycle has. */
     boolean hasBacklog() {
-        return hasMoreDue || (budget.isCycleOver() && (contenders.hasBacklog() || pass.hasBacklog()));
+        return hasMoreDue
+                || (budget.isCycleOver() && (contenders.hasBacklog() || rest.hasOpenSearch() || rest.hasOpenGain()));
     }
 
     /** See {@link JobQueue#nextDeadlineMs}. */
     long nextDeadlineMs() {
-        return Math.min(pass.deadlineMs(), notYetDue.isEmpty() ? Long.MAX_VALUE : notYetDue.first().dueMs);
+        return Math.min(rest.deadlineMs(), notYetDue.isEmpty() ? Long.MAX_VALUE : notYetDue.first().dueMs);
     }
 
     long spentUnits() {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the places in the {@link Calendar} where the allocations of one demand can start soonest. Used once.
  *
  * <p>Each node offers its next slot, and the earliest offer is taken until there are enough. Among equal times, slots
- * that follow another holder come last, after those on {@link LostNodes}. Then the waiter's own slots come first, so
- * that it does not start over, then nodes with fewer slots, then those that lack least.
+ * that follow another holder or a retry come last, after those on {@link LostNodes}. Then the waiter's own slots come
+ * first, so that it does not start over, then nodes with fewer slots, then those that lack least.
  *
  * <p>A gang starts only with its last slot. If that time is known, all slots up to it are equally good, and the gang
  * holds the <em>latest</em> of them. If six of ten nodes come free at noon and four are idle, a gang of six holds the
@@ -185,7 +185,8 @@ final class SlotSearch {
         long lostIndex = opening.startMs() < Ending.SOME_TIME
                 ? LostNodes.NEVER_LOST
                 : horizon.previous().times().lost().indexOf(ordinal, parts.view());
-        return new Offer(ordinal, number, opening.startMs(), opening.afterMs() != 0, lostIndex, isOwn, lack);
+        boolean follows = opening.afterMs() != 0 || horizon.awaitsRetry(ordinal, need);
+        return new Offer(ordinal, number, opening.startMs(), follows, lostIndex, isOwn, lack);
     }
 
     private int slotsAtLast(int ordinal, int countMax) {
@@ -203,10 +204,12 @@ final class SlotSearch {
         return lack < 0 ? Integer.MAX_VALUE / 2 + ahead.size() : lack;
     }
 
-    /** Whether a job behind the waiter holds the node, and would have to start over if the waiter took it. */
-    private boolean isReservedBehind(int ordinal, List<Reservation> ahead) {
+    /** Whether a move or a retry holds the node, or a job behind the waiter, which would have to start over. */
+    private boolean isHeldByOthers(int ordinal, List<Reservation> ahead) {
         int ownCount = horizon.previous().held(ordinal) != null ? 1 : 0;
-        return parts.claims().reservationsOn(ordinal).size() > ahead.size() + ownCount;
+        return parts.calendar().isHeld(ordinal)
+                || !horizon.keptForRetries(ordinal).equals(NodeAmounts.NONE)
+                || parts.claims().reservationsOn(ordinal).size() > ahead.size() + ownCount;
     }
 
     /** The first slot of each feasible node that is large enough. */
@@ -235,8 +238,8 @@ final class SlotSearch {
                 reservedCount += reservedCount < count ? slotsAtLast(ordinal, count) : 0;
                 lack = lackBeside(ahead, ordinal);
             }
-            if (lack == 0 && (parts.calendar().isHeld(ordinal) || isReservedBehind(ordinal, ahead))) {
-                lack = 1; // Moves or later jobs may hold all that looks free, so the search must not end here.
+            if (lack == 0 && isHeldByOthers(ordinal, ahead)) {
+                lack = 1; // Others may hold all that looks free, so the search must not end here.
             }
             if (!hasFurtherRules || feasibility.reason(ordinal) == null) {
                 keys[keyCount++] = lack << Integer.SIZE | ordinal;

@@ -19,7 +19,7 @@ import org.agrona.collections.LongArrayQueue;
 
 /**
  * The blocked evaluations that a new leader has not read into its {@link JobQueue} yet
- * ({@code engine/docs/jobs/queue.md#after-an-election}). Owned by the broker.
+ * ({@code engine/docs/internals/queue.md#after-an-election}). Owned by the broker.
  *
  * <p><b>Goal.</b> A new leader schedules before it has read a long queue, and grants and reserves what it would if it
  * had read all of it.

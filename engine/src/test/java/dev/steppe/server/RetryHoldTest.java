@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineConfig;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
@@ -18,12 +21,14 @@ import dev.steppe.model.placement.Allocation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job keeps its place and its room across a retry or the loss of a member. The fleet has four units. */
 final class RetryHoldTest {
@@ -191,6 +196,24 @@ final class RetryHoldTest {
         assertLive(0, 3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"CPU, false", "QUOTA, false", "QUOTA, true"})
+    void aSystemJobPassesTheHold(Scarce scarce, boolean waitsBeforeTheFailure) {
+        kind = scarce;
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 4, MINUTE_MS)));
+        Job agent = Job.of("agent", TaskGroup.of("g", 1, kind.needing(1))).withType(JobType.SYSTEM);
+        if (waitsBeforeTheFailure) {
+            region.submit(agent);
+            failOne();
+        } else {
+            failOne();
+            region.submit(agent);
+        }
+
+        assertEquals(1, region.live("agent").size());
+    }
+
     @Test
     void aHigherPriorityPrefersOtherRoom() {
         kind.provide(region, "a");
@@ -214,6 +237,95 @@ final class RetryHoldTest {
         region.complete("first");
 
         assertEquals(1, region.live("wide").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobReservesAnotherNodeThanOneThatARetryKeeps(boolean waitsBeforeTheFailure) {
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 1, 5 * MINUTE_MS)).withPriority(60));
+        region.register(Node.of(
+                "b", "dc1", region.engine.view().node("a").orElseThrow().node().capacity()));
+        region.submit(ManualEngine.batch("first", 2, kind.needing(2))
+                .withConstraints(List.of(new Constraint("${node.unique.id}", "=", "b"))));
+        Job wide = ManualEngine.batch("wide", 1, kind.needing(4));
+        if (waitsBeforeTheFailure) {
+            region.submit(wide);
+        }
+        failOne();
+        region.submit(wide, small("sweep", 9).withPriority(40));
+
+        for (Allocation row : List.copyOf(region.live("first"))) {
+            region.report(List.of(row), AllocationReport::complete);
+        }
+
+        assertEquals(List.of("b"), region.nodesOf("wide"));
+    }
+
+    @Test
+    void aJobThatAwaitsARetryLetsOthersBackfillUntilItsEarliestStart() {
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 1, 5 * MINUTE_MS).withMaxRunDuration(Duration.ofHours(1)))
+                .withPriority(60));
+        region.submit(Job.batch("first", group(1, 1, DELAY_MS).withMaxRunDuration(Duration.ofHours(2))));
+        region.submit(ManualEngine.batch("wide", 1, kind.needing(4)));
+        failOne();
+
+        for (int hours : List.of(3, 1)) {
+            region.submit(Job.batch("for-" + hours, group(1, 1, DELAY_MS).withMaxRunDuration(Duration.ofHours(hours)))
+                    .withPriority(40));
+        }
+
+        assertEquals(
+                List.of(0, 1),
+                List.of(region.live("for-3").size(), region.live("for-1").size()));
+    }
+
+    @Test
+    void aJobThatReplacesLostWorkLeavesAReservedNodeThatGoesDown() {
+        region.register(ManualEngine.node("a"));
+        Task whole = Task.of("t", "exec", ManualEngine.node("a").capacity().cpuMhz(), 100);
+        region.submit(ManualEngine.batch("train", 1, whole));
+        region.register(ManualEngine.node("b"), ManualEngine.node("c"));
+        region.submit(ManualEngine.batch("first", 2, whole));
+        region.must(region.engine.down("a"));
+        String reserved = reservedNodes().getFirst();
+
+        region.must(region.engine.down(reserved));
+
+        assertEquals(List.of(reserved.equals("b") ? "c" : "b"), reservedNodes());
+    }
+
+    private List<String> reservedNodes() {
+        return region.engine
+                .queue()
+                .of(JobKey.of("train"))
+                .orElseThrow()
+                .reserved()
+                .nodeIds();
+    }
+
+    @Test
+    void aGangThatAwaitsANodeHasNoExpectedStart() {
+        region.must(region.engine.setReservation(new ReservationConfig(0, true)));
+        kind.provide(region, "a", "b");
+        region.submit(Job.batch("first", group(1, 1, DELAY_MS).withMaxRunDuration(Duration.ofHours(2))));
+        region.submit(gang(MemberLoss.RESTART, DELAY_MS));
+        region.pass(20 * MINUTE_MS);
+
+        region.must(region.engine.down(region.nodesOf("first").contains("a") ? "b" : "a"));
+
+        assertEquals(List.of("a", "b"), reservedNodes());
+        assertEquals(
+                Optional.empty(),
+                region.engine
+                        .queue()
+                        .of(JobKey.of("train"))
+                        .orElseThrow()
+                        .expectedStart()
+                        .time());
     }
 
     @Test
