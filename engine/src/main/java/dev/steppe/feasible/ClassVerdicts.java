@@ -8,9 +8,9 @@ import java.util.function.IntFunction;
 
 /**
  * The node classes recorded with a blocked evaluation: for each computed class, whether its nodes are feasible for the
- * unplaced groups ({@code engine/docs/jobs/queue.md#blocked-evaluations}). A class is eligible if it is feasible for
- * some group, and ineligible if the job's own constraints exclude it. Constraints on properties that differ within a
- * class do not decide about classes.
+ * unplaced groups ({@code engine/docs/internals/queue.md#blocked-evaluations}). A class is eligible if it is feasible
+ * for some group, and ineligible if the job's own constraints exclude it. Constraints on properties that differ within
+ * a class do not decide about classes.
  *
  * <p>The verdicts are only shown. A fleet may have as many classes as nodes, so only the oldest {@link #CLASSES_MAX}
  * are recorded.

@@ -226,7 +226,7 @@ public final class GroupFeasibility {
 
     /**
      * Whether results may differ within a class, so that a change of any node may help a blocked evaluation
-     * ({@code engine/docs/jobs/queue.md#blocked-evaluations}).
+     * ({@code engine/docs/internals/queue.md#blocked-evaluations}).
      */
     public boolean escapes() {
         return cache.conditions().jobEscapes() || cache.conditions().groupEscapes();

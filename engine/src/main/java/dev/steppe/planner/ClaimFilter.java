@@ -107,7 +107,7 @@ final class ClaimFilter {
 
     /**
      * A node with an unused grant of the job, which spares a search among the many nodes of other jobs; else
-     * {@link #NONE}. See {@code engine/docs/jobs/queue.md#claims}.
+     * {@link #NONE}. See {@code engine/docs/internals/queue.md#claims}.
      */
     int ownNode() {
         while (ownNode != NONE && placedCounts.get(ownNode) >= grantedOn(ownNode)) {

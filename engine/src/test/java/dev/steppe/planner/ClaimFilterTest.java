@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a planner leaves to waiting jobs; see {@code engine/docs/jobs/queue.md#claims}. */
+/** What a planner leaves to waiting jobs; see {@code engine/docs/internals/queue.md#claims}. */
 final class ClaimFilterTest {
     private static final long NOW_MS = 10_000;
     private static final JobKey RIVAL = JobKey.of("rival");

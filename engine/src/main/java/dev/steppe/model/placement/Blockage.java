@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which changes could unblock an evaluation ({@code engine/docs/jobs/queue.md#blocked-evaluations}).
+ * Which changes could unblock an evaluation ({@code engine/docs/internals/queue.md#blocked-evaluations}).
  *
  * @param classes for each computed node class, whether its nodes are feasible; classes not listed were not seen
  * @param escaped whether feasibility differs within a class, so that a change of any node may help

@@ -43,7 +43,7 @@ public sealed interface Restriction permits QuotaShortage, Restriction.Limit, Re
         }
     }
 
-    /** A job ahead in the queue has claimed the room ({@code engine/docs/jobs/queue.md#claims}). */
+    /** A job ahead in the queue has claimed the room ({@code engine/docs/internals/queue.md#claims}). */
     enum Claim implements Restriction {
         GRANTED(ReasonCode.ROOM_GRANTED),
         RESERVED(ReasonCode.ROOM_RESERVED),

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which evaluation waits after a plan that did not place all allocations
- * ({@code engine/docs/jobs/queue.md#blocked-evaluations}).
+ * ({@code engine/docs/internals/queue.md#blocked-evaluations}).
  *
  * @param blockage which changes could unblock it
  * @param nodeId the only node whose changes could; empty = any node
