@@ -61,7 +61,7 @@ final class PlayedLeader {
     private long lastSequence;
     private long stepCount;
 
-    /** Learns what becomes of jobs. */
+    /** Is notified of the starts and the planning faults of jobs. */
     interface Listener {
         /** An allocation of the job was placed at this log time. */
         void onStart(JobKey job, long timeMs);
@@ -115,7 +115,7 @@ final class PlayedLeader {
         return shown == null ? Claims.NONE : shown.claims();
     }
 
-    /** The log time at which it has first placed or ended anything, or met a deadline; else Long.MAX_VALUE. */
+    /** The log time at which this leader has first placed or ended anything, or met a deadline; else Long.MAX_VALUE. */
     long firstEventMs() {
         return firstEventMs;
     }

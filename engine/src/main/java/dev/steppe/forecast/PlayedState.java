@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  * its time limit, and a stopped allocation ends at once. Owned by a {@link PlayedLeader}.
  */
 final class PlayedState {
-    /** No allocation has a time limit. */
+    /** The time of the next end if no allocation has a time limit. */
     static final long NEVER = Long.MAX_VALUE;
 
     private final StateStore store;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * ({@code engine/docs/jobs/queue.md#expected-start}). Immutable.
  *
  * <p>It copies the work that is under way, lets a {@link PlayedLeader} go on from the leader's schedule, and notes the
- * first placement of each job. A job for which no time limit leaves room gets its reason without that, so a queue
+ * first placement of each job. A job for which no time limit leaves room gets its reason without a play, so a queue
  * behind services needs no copy.
  *
  * <p>Example: two nodes are busy until 10:00 and 12:00. A gang that needs both waits, and behind it a job of one hour.
@@ -56,7 +56,7 @@ public final class StartForecast {
      *
      * @param leaders what the leader shows its planners; null on other servers
      * @param planner has the checks and scorers of the server's planners, and has seen no view
-     * @param nowMs the present log time; that of a view stands still while nothing is written
+     * @param nowMs the present log time; the time of a view does not advance while nothing is written
      */
     public record Basis(StateView view, @Nullable QueueView leaders, Planner planner, long nowMs) {}
 
@@ -70,7 +70,7 @@ public final class StartForecast {
     /**
      * Makes a forecast on the calling thread.
      *
-     * @param jobs those that compete for capacity, with the first of each node pool first
+     * @param jobs the jobs that compete for capacity, with the first of each node pool first
      * @param wanted the play ends as soon as this job has its answer; null = as soon as all have
      */
     public static StartForecast of(Basis basis, List<JobKey> jobs, @Nullable JobKey wanted) {
@@ -85,7 +85,10 @@ public final class StartForecast {
         return starts.getOrDefault(job, NoStartReasons.TOO_FAR_BACK);
     }
 
-    /** False if the play has ended early, for another job. Null stands for all jobs. */
+    /**
+     * Whether the forecast has the answer for the job; null stands for all jobs. False if the play has ended early,
+     * with the answer for another job.
+     */
     public boolean covers(@Nullable JobKey job) {
         return isComplete || starts.containsKey(job);
     }

@@ -36,17 +36,25 @@ final class Account {
     private final Accounts owner;
     private final Calendar calendar;
     private final List<Reserved> reserved = new ArrayList<>(); // in the order of their precedences
-    /** The same as they count: a job that is granted all that it needs keeps only its turn, or it would count twice. */
+    /**
+     * The reservations as they count against other jobs. A job that is granted all that it needs keeps only its turn,
+     * or it would count twice.
+     */
     private List<Reserved> counted = List.of();
 
     private final NavigableMap<Waiter, QuotaClaim> grants = new TreeMap<>(Waiter.ORDER.reversed());
-    /** By the reservations that hold and by the priority that may evict; valid until a claim or the usage changes. */
+    /**
+     * Cached budgets, by the binding reservations and by the priority that may evict; valid until a claim or the usage
+     * changes.
+     */
     private final List<Headroom> headrooms = new ArrayList<>();
 
-    /** The answers of {@link #reservedBefore}, which each change of the usage asks again; look-up only. */
+    /**
+     * The cached results of {@link #reservedBefore}, which is called again with each change of the usage; look-up only.
+     */
     private final Map<JobKey, Ahead> aheads = new HashMap<>();
 
-    /** What every demand of it needs at least. */
+    /** The least that any demand needs of this account. */
     private final Usage leastNeed;
 
     private List<RetryHolds.OfAccount> kept;
@@ -55,7 +63,7 @@ final class Account {
     private long usedIndex;
     private long version;
     private Usage granted = Usage.NONE;
-    /** The view in which it last got something back. */
+    /** The index of the view in which room was last freed in this account. */
     private long freedIndex;
     /** The view in which its usage or its amount last changed, as far as is known. */
     private long changedIndex;
@@ -67,7 +75,7 @@ final class Account {
     /**
      * A reservation.
      *
-     * @param claim less what is sure to come free in time
+     * @param claim the claim, which leaves out the room that is sure to come free in time
      * @param need all that the waiter needs of the account
      * @param rise by how much it raises the most that it and the holders ahead need at one time
      * @param endMs when the waiter is planned to give it back; see {@link Ending#endMs}
@@ -136,7 +144,7 @@ final class Account {
         onAllocation(true);
     }
 
-    /** Jobs keep this for their retries from now on. */
+    /** Sets the room that jobs keep in this account for their retries. */
     void keep(RetryHolds retries) {
         List<RetryHolds.OfAccount> before = kept;
         kept = retries.onAccount(id.claimName());
@@ -159,7 +167,7 @@ final class Account {
         }
     }
 
-    /** The budget of a job that begins when {@code inUse} is taken. */
+    /** The budget that the account leaves to a job while {@code inUse} is in use. */
     QuotaBudget budgetBeside(Usage inUse) {
         return new QuotaBudget(id.name(), limit, inUse);
     }
@@ -182,8 +190,8 @@ final class Account {
     /**
      * False only if it has no room for any demand of at least this size from {@code position} on.
      *
-     * @param namespace of those demands; null = any
-     * @param priority with which they may evict; 0 = they may not
+     * @param namespace the namespace of those demands; null = any
+     * @param priority the priority with which they may evict; 0 = they may not
      */
     boolean mayAdmit(@Nullable String namespace, int priority, QueuePosition position, Size least, long nowMs) {
         // A job that keeps a part of the account may pass reservations.
@@ -307,7 +315,7 @@ final class Account {
         return sum;
     }
 
-    /** Like {@link ClaimTable#isNewTo}. */
+    /** Whether the account may have more room than the waiter's planner found; see {@link ClaimTable#isNewTo}. */
     boolean isNewTo(Waiter waiter, Claims failedUnder, boolean mayRetry, long nowMs) {
         hasRefused = true;
         if (freedIndex > failedUnder.viewIndex()) {
@@ -430,7 +438,7 @@ final class Account {
         return reservation != null && reservation.precedence().isAheadOf(other);
     }
 
-    /** In the order of their precedences; read-only. */
+    /** The reservations in the order of their precedences; read-only. */
     List<Reserved> reserved() {
         return reserved;
     }

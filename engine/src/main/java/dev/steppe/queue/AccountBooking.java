@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The part of a {@link Booking} that is on quotas and limits.
  *
- * @param parts in the order of the holder's accounts; empty without slots
+ * @param parts one part for each account, in the order of the holder's accounts; empty without slots
  * @param isAwaiting whether an account has room only after the nodes
  * @param backfillEndMs the latest time until which the holder has let others backfill its accounts while it held nodes
  * @param backfilledUntilMs when the accounts have room, if that is after the nodes but by {@code backfillEndMs}; else
@@ -23,7 +23,7 @@ record AccountBooking(
     static final AccountBooking NONE =
             new AccountBooking(List.of(), false, Promise.UNKNOWN, Promise.UNKNOWN, Promise.UNKNOWN);
 
-    /** See {@link Account.Reserved}. */
+    /** The reservation on one account; see {@link Account.Reserved}. */
     record Part(QuotaClaim claim, Usage need, Usage rise, long endMs, boolean isAwaited) {}
 
     AccountBooking with(Precedence precedence) {

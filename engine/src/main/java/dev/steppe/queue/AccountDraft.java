@@ -30,7 +30,7 @@ final class AccountDraft {
         private final Usage need;
         /** What its first slot needs. */
         private final Usage first;
-        /** It follows the holders ahead that end by then; 0 = none. */
+        /** The holder starts after the holders ahead that end by this time; 0 = none. */
         private long afterMs;
         /** Until when the last holder that it follows lets others backfill. */
         private long notBeforeMs = Promise.UNKNOWN;
@@ -43,7 +43,8 @@ final class AccountDraft {
     }
 
     /**
-     * For the slots of {@code nodes}. If {@code before} has claims, they are for these and the {@code dropped} ones.
+     * Creates the draft for the slots of {@code nodes}. If {@code before} has claims, they cover these slots and the
+     * {@code dropped} slots.
      */
     AccountDraft(Horizon horizon, AccountBooking before, List<NodeBooking> nodes, List<Slot> dropped) {
         this.horizon = horizon;

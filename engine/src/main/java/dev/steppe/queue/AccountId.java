@@ -46,7 +46,7 @@ record AccountId(boolean isLimit, String name) {
         return isLimit ? row.held().limits().get(name) > 0 : isOpenTo(row.job().namespace(), view);
     }
 
-    /** What an allocation of this account with this usage and these limits takes from it. */
+    /** The part of this account that an allocation with this usage and these limits uses. */
     Usage partOf(Usage usage, NamedAmounts limits) {
         if (!isLimit) {
             return usage;

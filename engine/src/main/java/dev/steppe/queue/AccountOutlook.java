@@ -44,7 +44,7 @@ final class AccountOutlook {
         lasting = ending.endMs() == Ending.NEVER ? lasting.plus(part) : lasting;
     }
 
-    /** By time; read-only. */
+    /** The live allocations by the time of their end; read-only. */
     NavigableSet<Ending> endings() {
         return byTime;
     }

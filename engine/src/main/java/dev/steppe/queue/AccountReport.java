@@ -29,7 +29,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What quotas and limits mean for waiting jobs in one view. A blocked evaluation does not say that: a job is planned
+ * What quotas and limits mean for waiting jobs in one view. A blocked evaluation does not show that: a job is planned
  * again only when both its accounts and a node have room. Used by one thread.
  */
 final class AccountReport {
@@ -55,13 +55,15 @@ final class AccountReport {
         return shortages(entry, entry.groups(), blocked, this::budgetOf).values();
     }
 
-    /** The same if the claims of the jobs ahead count too, as far as they are known. */
+    /** The accounts in which live allocations and the known claims of the jobs ahead leave too little for the job. */
     Collection<Wait> usedUpOrClaimed(QueueEntry entry, Evaluation blocked) {
         return shortages(entry, entry.groups(), blocked, account -> budgetBehindClaims(account, entry))
                 .values();
     }
 
-    /** The accounts of {@link #usedUpOrClaimed} that hold up one group. A gang's groups all wait for the same. */
+    /**
+     * The accounts of {@link #usedUpOrClaimed} that hold up one group. All groups of a gang wait for the same accounts.
+     */
     Collection<Wait> inTheWayOf(String group, QueueEntry entry, Evaluation blocked) {
         List<WaitingGroup> groups = entry.groups().stream()
                 .filter(waiting ->
@@ -104,7 +106,8 @@ final class AccountReport {
     }
 
     /**
-     * The allocations of the job that its accounts have room for after those of earlier calls: more nodes help these.
+     * Returns the waiting allocations of the job for which its accounts have room, beside the allocations that earlier
+     * calls have admitted. More nodes would help only the admitted allocations.
      */
     List<WaitingGroup> admit(QueueEntry entry, Evaluation blocked) {
         List<WaitingGroup> fitting = new ArrayList<>(1);

@@ -45,7 +45,7 @@ final class Accounts {
                 : ids.stream().map(id -> byId.computeIfAbsent(id, this::open)).toList();
     }
 
-    /** The same without those that no waiter has ever needed. */
+    /** The accounts of such an allocation, without the accounts that no waiter has ever needed. */
     List<Account> known(String namespace, NamedAmounts limits) {
         List<AccountId> ids = AccountId.of(namespace, limits, calendar.view());
         return ids.isEmpty()
@@ -143,7 +143,7 @@ final class Accounts {
         return true;
     }
 
-    /** Like {@link ClaimTable#isNewTo}, for the accounts of the waiter. */
+    /** Whether an account of the waiter may have more room than its planner found; see {@link ClaimTable#isNewTo}. */
     boolean areNewTo(Waiter waiter, Claims failedUnder, boolean mayRetry, long nowMs) {
         for (Account account : waiter.accounts) {
             if (account.isNewTo(waiter, failedUnder, mayRetry, nowMs)) {
@@ -177,7 +177,7 @@ final class Accounts {
         return snapshot == null;
     }
 
-    /** Whether the claims may differ from those among {@code earlier}. */
+    /** Whether the claims on accounts may have changed since {@code earlier} was published. */
     boolean haveChangedSince(Claims earlier) {
         return !earlier.ofAccounts().equals(snapshot);
     }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One holder's part of the {@link Schedule}: its slots, their times, and the claims that keep them.
  *
- * @param nodes by ordinal; they have no claims while the holder {@linkplain #awaitsAccount awaits an account}
+ * @param nodes the slots of each node, by ordinal; they have no claims while the holder {@linkplain #awaitsAccount
+ *     awaits an account}
  * @param count how many slots are left
  */
 record Booking(Terms terms, Search search, List<NodeBooking> nodes, int count, AccountBooking accounts, Times times) {
@@ -21,8 +22,9 @@ record Booking(Terms terms, Search search, List<NodeBooking> nodes, int count, A
      * Against whom a holder reserves, and on which ends it counts.
      *
      * @param mayFollow whether it may plan to start after a holder ahead. A job that reserves only for its share does
-     *     not, since the shares will be others by then
-     * @param gainsShare whether it counts only on other namespaces: capacity of its own would not raise its share
+     *     not, since the shares will have changed by then
+     * @param gainsShare whether it counts only on other namespaces: capacity that its own namespace frees would not
+     *     raise its share
      */
     record Terms(Precedence precedence, Reach reach, boolean mayFollow, boolean gainsShare) {}
 
@@ -65,7 +67,7 @@ record Booking(Terms terms, Search search, List<NodeBooking> nodes, int count, A
                 new Times(0, Promise.UNKNOWN, Promise.UNKNOWN, Long.MAX_VALUE, Long.MAX_VALUE, LostNodes.NONE);
     }
 
-    /** For a job that has not searched yet. */
+    /** The empty booking of a job that has not searched yet. */
     static Booking none(Precedence precedence) {
         Terms terms = new Terms(precedence, Reach.BATCH, false, false);
         return new Booking(terms, Search.NONE, List.of(), 0, AccountBooking.NONE, Times.NONE);
@@ -93,14 +95,14 @@ record Booking(Terms terms, Search search, List<NodeBooking> nodes, int count, A
         return times.lastMs >= Ending.SOME_TIME;
     }
 
-    /** Null if it has no slot on the node. */
+    /** The holder's slots on the node; null if it has none there. */
     @Nullable
     NodeBooking on(int ordinal) {
         int place = NodeBooking.placeOf(ordinal, nodes);
         return place < 0 ? null : nodes.get(place);
     }
 
-    /** Null if it does not hold the node. */
+    /** The holder's slots on the node; null if it has none there, or awaits an account and so holds no node. */
     @Nullable
     NodeBooking held(int ordinal) {
         return awaitsAccount() ? null : on(ordinal);
@@ -126,7 +128,7 @@ record Booking(Terms terms, Search search, List<NodeBooking> nodes, int count, A
                 times);
     }
 
-    /** The same without claims, for another queue, whose view may lack nodes or number them differently. */
+    /** A copy without claims, for another queue, whose view may lack nodes or number them differently. */
     Booking carriedInto(StateView view) {
         List<NodeBooking> carried = new ArrayList<>();
         int carriedCount = 0;

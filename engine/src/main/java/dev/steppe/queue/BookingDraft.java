@@ -107,7 +107,7 @@ final class BookingDraft {
      * The previous booking without the slots that were used, or can no longer come free, and with the present times.
      *
      * @param isChanged the nodes that have to be read again
-     * @param isBusier those of them that have got an allocation
+     * @param isBusier the changed nodes that have a new allocation
      */
     Booking follow(List<Placed> placed, IntPredicate isChanged, IntPredicate isBusier) {
         Booking previous = horizon.previous();
@@ -174,7 +174,7 @@ final class BookingDraft {
         }
     }
 
-    /** The node with those of the slots that can still come free there; null if none can. */
+    /** The node's booking with only the slots that can still come free there; null if none can. */
     private @Nullable NodeBooking read(NodeBooking old) {
         List<Slot> slots = old.slots();
         Starts starts = startsOf(slots, old.starts().promisedMs());
@@ -356,14 +356,14 @@ final class BookingDraft {
         return startMs < Ending.SOME_TIME ? startMs : Promise.UNKNOWN;
     }
 
-    /** When a promise passes that is earlier than the start; Long.MAX_VALUE if it is not. */
+    /** The promised time if it is in the future and earlier than the start; otherwise Long.MAX_VALUE. */
     static long overtaken(long promisedMs, long startMs, long nowMs) {
         return nowMs < promisedMs && promisedMs < startMs ? promisedMs : Long.MAX_VALUE;
     }
 
     /**
-     * A start that is still ahead does not move back by {@link #LATE_PLAN_MS} or less, so that backfill cannot delay
-     * the holder again and again.
+     * Returns the start to promise. A promise for a future time ignores a delay of {@link #LATE_PLAN_MS} or less, so
+     * that backfill cannot delay the holder again and again.
      */
     static long promised(long beforeMs, long startMs, long nowMs) {
         if (startMs >= Ending.SOME_TIME) {

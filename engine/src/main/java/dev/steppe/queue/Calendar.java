@@ -196,8 +196,8 @@ final class Calendar {
     }
 
     /**
-     * Sets whether a gang waits for a member. Nothing may count on the end of the others meanwhile, unless they have a
-     * time limit. If this returns true, the caller reports each live allocation of the gang.
+     * Sets whether a gang waits for a member. No reservation may count on the end of the other members meanwhile,
+     * unless they have a time limit. If this returns true, the caller reports each live allocation of the gang.
      */
     boolean setStalled(JobKey gang, boolean isStalled) {
         return isStalled ? stalled.add(gang) : stalled.remove(gang);
@@ -218,8 +218,8 @@ final class Calendar {
     }
 
     /**
-     * What moves hold of the node against a job that preempts with this priority; 0 = it does not preempt. The
-     * {@code job} may be the one for which they make room; null = any other.
+     * The room that moves hold on the node against a job that preempts with this priority; 0 = it does not preempt. The
+     * {@code job} may be the job for which they make room; null = any other job.
      */
     NodeAmounts held(int ordinal, @Nullable JobKey job, int priority) {
         MoveHold hold = ordinal < holds.length ? holds[ordinal] : null;
@@ -238,7 +238,7 @@ final class Calendar {
                 : NodeAmounts.freeOn(ordinal, view).minus(held);
     }
 
-    /** What no live allocation of the node has, and no move holds. */
+    /** The room of the node that no live allocation uses, and no move holds. */
     NodeAmounts free(int ordinal) {
         NodeEntry entry = entryOf(ordinal);
         if (entry.free == null) {
@@ -281,7 +281,7 @@ final class Calendar {
                 && view.nodeAt(ordinal).isReady();
     }
 
-    /** The index outlasts this calendar, but after a change it costs more than the {@link #room} itself. */
+    /** The eviction index outlasts this calendar, but after a change it costs more than the {@link #room} itself. */
     private boolean mayEvictOn(int ordinal, int priority) {
         return inUse.get(ordinal) || evictions.mayHaveVictimsOn(ordinal, priority, view);
     }

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** A waiter that may reserve, its booking, and the changes that the next {@link SchedulePass} has to see. */
 final class Candidate {
-    /** Shares aside. */
+    /** The order of the queue, without regard to shares. */
     static final Comparator<Candidate> BY_POSITION = Comparator.comparing(candidate -> candidate.waiter, Waiter.ORDER);
 
     /** With shares, the turn of a candidate before its first search: the last of its priority. */
@@ -30,7 +30,7 @@ final class Candidate {
     /** How many allocations it lacked when its planner last answered. */
     int wantedCount;
 
-    /** Only the pass writes it. */
+    /** The present booking, which {@link Holders} replaces. */
     Booking booking;
 
     Urgency urgency = Urgency.MUST_SEARCH;
@@ -86,13 +86,13 @@ final class Candidate {
         return false;
     }
 
-    /** About what its slots add to the share of its namespace. */
+    /** The approximate amounts that its slots add to the share of its namespace. */
     NodeAmounts shareAmounts() {
         int count = booking.hasSearched() ? booking.count() : waiter.isAllAtOnce() ? waiter.allocationCount() : 1;
         return waiter.demands.getFirst().shareAmounts().times(count);
     }
 
-    /** The same for what it needs to make any progress. */
+    /** The amounts that its smallest possible start adds to the share: one allocation, or the whole gang. */
     NodeAmounts turnAmounts() {
         return waiter.isAllAtOnce() ? shareAmounts() : waiter.demands.getFirst().shareAmounts();
     }

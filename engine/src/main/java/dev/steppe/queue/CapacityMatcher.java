@@ -72,13 +72,13 @@ final class CapacityMatcher {
     /** Whether a new allocation may make its node feasible for another job. */
     private final boolean seesNeighbours;
 
-    /** Of the whole fleet, if sizes count. */
+    /** The capacity of the whole fleet, if the order depends on the sizes of jobs. */
     private NodeAmounts nodeCapacity;
 
     private long nowMs;
     private boolean hasPreemptor;
 
-    /** What follows any view of the same history, and so outlasts a matcher. */
+    /** The caches that can follow any view of the same history, and so outlast a matcher. */
     record Indexes(EvictionIndex evictions, UnsettledNodes.Cache unsettled) {
         Indexes() {
             this(new EvictionIndex(), new UnsettledNodes.Cache());
@@ -89,7 +89,7 @@ final class CapacityMatcher {
      * What a matcher gets from its queue.
      *
      * @param waiters read only; the queue reports each change of it
-     * @param pastUse null if it does not count
+     * @param pastUse null if past use does not count
      */
     record Context(
             Map<JobKey, Waiter> waiters,
@@ -146,7 +146,10 @@ final class CapacityMatcher {
         return order;
     }
 
-    /** Follows the nodes and limits that have changed, before {@link #onView}. False if all jobs get other sizes. */
+    /**
+     * Follows the nodes and limits that have changed, before {@link #onView}. Returns false if that changes the sizes
+     * of all jobs.
+     */
     boolean followCapacity(StateView before, StateView after) {
         if (order.smallFirstMs() == 0) {
             return true;
@@ -256,7 +259,7 @@ final class CapacityMatcher {
         reservations.onNode(ordinal);
     }
 
-    /** Some namespace has had a weight before, and some has one now. */
+    /** Sets the new weights. At least one namespace had a weight before, and at least one has a weight now. */
     void onWeights(SortedMap<String, Integer> weights) {
         Shares shares = parts.shares();
         if (shares != null) {
@@ -265,7 +268,7 @@ final class CapacityMatcher {
         }
     }
 
-    /** Moves hold this of the nodes from now on; {@code changed} are the ordinals for which that is new. */
+    /** Sets the room that moves hold; {@code changed} has the ordinals of the nodes whose holds have changed. */
     void onHolds(@Nullable MoveHold[] holds, BitSet changed) {
         parts.calendar().hold(holds);
         for (int ordinal = changed.nextSetBit(0);
@@ -276,7 +279,7 @@ final class CapacityMatcher {
         owners.onHolds(holds, changed);
     }
 
-    /** Jobs keep this for their retries from now on. */
+    /** Sets the room that jobs keep for their retries. */
     @SuppressWarnings("ReferenceEquality") // Each change makes a new object.
     void onRetries(RetryHolds retries) {
         if (retries != claims.retries()) {
@@ -545,7 +548,10 @@ final class CapacityMatcher {
         return reservations.spentUnits();
     }
 
-    /** For a demand that may also use the nodes of its own allocations, and that closed nodes may concern. */
+    /**
+     * Offers the nodes on which the demand may fit. These include closed nodes, and the nodes of the allocations that
+     * it may replace.
+     */
     private void offerNodesFor(Demand demand) {
         StateView view = parts.view();
         Demand.Needs needs = demand.needs;
@@ -604,7 +610,7 @@ final class CapacityMatcher {
         }
     }
 
-    /** Takes back its grants, and takes its demands out of the index. */
+    /** Revokes the waiter's grants, and removes its demands from the index. */
     private void withdraw(Waiter waiter) {
         Shares shares = parts.shares();
         if (shares != null) {

@@ -68,7 +68,7 @@ final class ClaimTable {
             return hasShares ? position.priority() <= own.priority() : !position.isBefore(own);
         }
 
-        /** The whole node if it is not known what the job needs. */
+        /** The granted amounts; the whole node if the needs of the job are not known. */
         NodeAmounts amounts(StateView view) {
             Demand.Needs needs = demand.needs;
             if (needs == null) {
@@ -111,7 +111,7 @@ final class ClaimTable {
         offer(0, view.nodeCount());
     }
 
-    /** The fleet has shrunk to so many nodes. Nothing is claimed of the others. */
+    /** The fleet has shrunk to so many nodes. The removed nodes have no claims. */
     void truncate(int nodeCount) {
         offered.clear(nodeCount, Math.max(nodeCount, offered.length()));
         if (snapshot.length > nodeCount) {
@@ -171,7 +171,8 @@ final class ClaimTable {
     }
 
     /**
-     * Whether the node may have more than the waiter's planner found; through ended claims only if {@code mayRetry}.
+     * Whether the node may have more room than the waiter's planner found. Grants and reservations that have ended
+     * count only if {@code mayRetry}.
      */
     boolean isNewTo(Waiter waiter, Claims failedUnder, int ordinal, boolean mayRetry, StateView view) {
         if (freedIndex(ordinal) > failedUnder.viewIndex()) {
@@ -201,7 +202,7 @@ final class ClaimTable {
         return false;
     }
 
-    /** Whether others keep less than they did, or the waiter's own hold lets it pass reservations now. */
+    /** Whether the retry holds against the waiter have changed, or its own hold may let it pass reservations now. */
     private boolean hasRetryHoldChanged(Waiter waiter, Claims failedUnder, int ordinal, StateView view) {
         RetryHolds then = failedUnder.retries();
         if (then.on(ordinal, view).equals(retries.on(ordinal, view))) {
@@ -242,7 +243,7 @@ final class ClaimTable {
         return isEqual;
     }
 
-    /** The count alone does not tell: the job may now have grants for a smaller group or version. */
+    /** Equal counts are not enough: the job may now have grants for a smaller group or version. */
     private boolean isStillGranted(JobKey job, NodeClaim then, int ordinal, StateView view) {
         int count = 0;
         NodeAmounts amounts = NodeAmounts.NONE;
@@ -315,7 +316,7 @@ final class ClaimTable {
         waiter.grants.clear();
     }
 
-    /** In {@link Precedence#ORDER}; never written again. */
+    /** The reservations of the node in {@link Precedence#ORDER}; never written again. */
     List<Reservation> reservationsOn(int ordinal) {
         return reservations.getOrDefault(ordinal, List.of());
     }

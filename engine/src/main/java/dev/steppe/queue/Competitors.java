@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Competitors {
     final Key key;
-    /** In the order of their last choice. */
+    /** The competitors that reserve, in the order in which they were last chosen. */
     List<Candidate> holders = new ArrayList<>();
 
     private final Map<List<Object>, Line> lines = new LinkedHashMap<>();
@@ -65,7 +65,7 @@ final class Competitors {
         this.key = key;
     }
 
-    /** The line of a further waiter, which is no candidate yet. */
+    /** Counts a new waiter in its line, and returns that line. The waiter is no candidate yet. */
     Line join(Waiter waiter) {
         WaiterIndex.LaneKey lane = waiter.demands.get(0).lane;
         // A candidate that waits for an account holds up its line, and a quota may limit only some named amounts.

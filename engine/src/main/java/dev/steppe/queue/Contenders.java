@@ -18,7 +18,7 @@ final class Contenders implements SchedulePass.Listener {
     /** So many unplaceable jobs try again in one choice. */
     private static final int RETRIES_MAX = 4;
 
-    /** About what the choices cost that a failed retry causes. */
+    /** The approximate cost of the choices that a failed retry causes. */
     private static final int RETRY_UNITS = 60;
 
     /** With more lines, a choice costs more than the end of an allocation does otherwise. */
@@ -30,7 +30,7 @@ final class Contenders implements SchedulePass.Listener {
     private final Map<Competitors.Key, Competitors> groups = new LinkedHashMap<>();
     /** The competitors whose holders may have to change. */
     private final Set<Competitors> unsettled = new LinkedHashSet<>();
-    /** The same if their choice waits for credit. */
+    /** The unsettled competitors whose choice waits for credit. */
     private final Set<Competitors> postponed = new LinkedHashSet<>();
     /** Unplaceable candidates that amounts alone keep out, which the end of batch work does not change. */
     private final Retries tooLarge = new Retries();
@@ -100,7 +100,7 @@ final class Contenders implements SchedulePass.Listener {
         ruledOut.onChange();
     }
 
-    /** There may be more than before when all batch work has ended. */
+    /** There may be more room than before when all batch work has ended. */
     void onGrowth() {
         tooLarge.onChange();
         ruledOut.onChange();

@@ -23,7 +23,7 @@ final class Demand {
     final Waiter waiter;
     /** Its place among the demands of the waiter. */
     final int number;
-    /** Null if it is not known what the job needs: any node may help. */
+    /** The needs of each allocation; null if they are not known, so that any node may help. */
     final @Nullable Needs needs;
 
     final LaneKey lane;
@@ -33,7 +33,7 @@ final class Demand {
     final long jobRunMs;
     /** How many of its allocations have no grant. The index has the demand while this is not 0. */
     int ungrantedCount;
-    /** The last {@link NodeSet.Members#number} of which no node has taken it. */
+    /** The {@link NodeSet.Members#number} of the last set in which no node had room for this demand. */
     long refusedByNumber = -1;
 
     /**

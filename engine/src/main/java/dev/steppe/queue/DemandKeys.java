@@ -36,7 +36,7 @@ final class DemandKeys {
     }
 
     /**
-     * Null if more than its demands decides when the job starts.
+     * Returns the number of the job's demands; null if its start depends on more than its demands.
      *
      * @param byTemplate the numbers that were returned for the namespace of the job
      */

@@ -61,7 +61,7 @@ final class DemandReader {
     private final UnsettledNodes.Cache unsettled;
     private @Nullable Planner planner;
 
-    /** What is equal between two all-at-once jobs of which either both or none can be placed. */
+    /** The key of one group of a gang. Of two gangs with equal keys, either both or neither can be placed. */
     private record GangMember(
             FeasibilityMemo.Requirements requirements,
             GroupResources resources,
@@ -79,7 +79,7 @@ final class DemandReader {
         this.checks = checks;
     }
 
-    /** At least one demand. Sets the waiter's shortfall if no planner has. */
+    /** Returns the demands of the waiter, at least one. Sets the waiter's shortfall if no planner has. */
     List<Demand> demandsOf(Waiter waiter, StateView view) {
         Shortfall shortfall = waiter.shortfall == null ? recover(waiter.row, view) : waiter.shortfall;
         waiter.shortfall = shortfall;
@@ -209,7 +209,7 @@ final class DemandReader {
         });
     }
 
-    /** Whether the planner of the evaluation gave no account of nodes: it threw, or the fleet was empty. */
+    /** Whether the planner of the evaluation reported nothing about nodes: it threw, or the fleet was empty. */
     static boolean isUnexplained(Evaluation row) {
         return row.blockage().classes().isEmpty() && row.blockage().least().equals(Resources.NONE);
     }
@@ -277,7 +277,7 @@ final class DemandReader {
         return keys.computeIfAbsent(new RequirementKey(memo.requirements(job, group)), key -> key);
     }
 
-    /** What else decides whether the allocations can be placed; null = nothing. */
+    /** A key of all that decides, besides their size, whether the allocations can be placed; null = nothing. */
     private @Nullable Object distinction(Demand.Needs needs, boolean isGang, Shortfall shortfall, StateView view) {
         Job job = needs.job();
         boolean hasQuota = view.quotaOf(job.key().namespace()) != null;

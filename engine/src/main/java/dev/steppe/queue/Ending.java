@@ -21,7 +21,7 @@ import java.util.List;
  *
  * @param endMs log time of its time limit, which lies in the past if it is overdue; or {@link #SOME_TIME} or
  *     {@link #NEVER}
- * @param priority of the version that it runs
+ * @param priority the priority of the job version that it runs
  */
 record Ending(
         AllocationId id, JobKey job, long endMs, int priority, Resources resources, Held held, NodeAmounts amounts) {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs whose higher time limit would delay a reservation. They compete for nothing, so they get no grants. After a
- * change of the claims it asks the planners' own rule, and wakes a job only if one of its allocations may have the new
- * limit, or has ended. Owned by {@link JobQueue}.
+ * change of the claims this class applies the planners' own rule, and wakes a job only if one of its allocations may
+ * have the new limit, or has ended. Owned by {@link JobQueue}.
  */
 final class ExtensionWaits {
     /** Reading so many allocations delays the next look by a millisecond, which bounds the share of the thread. */
@@ -35,7 +35,7 @@ final class ExtensionWaits {
 
     private static final class Wait {
         private final Evaluation row;
-        /** Empty if the planner has answered an earlier leader. */
+        /** The allocations that have not got the new limit; empty if the planner has answered an earlier leader. */
         private final List<AllocationId> heldBack;
 
         private final @Nullable Claims failedUnder;
@@ -76,7 +76,7 @@ final class ExtensionWaits {
         nextMs = 0;
     }
 
-    /** The job is about to be planned; returns whether it is one of these. */
+    /** The job is about to be planned; returns whether it waits for a higher time limit. */
     boolean woken(JobKey job) {
         Wait wait = waits.get(job);
         if (wait != null) {
@@ -90,7 +90,10 @@ final class ExtensionWaits {
         return lowestPriority;
     }
 
-    /** The position of a job that has waited here since its row says; null if it is not one of these. */
+    /**
+     * The position of the job by the wait that its evaluation records; null if it does not wait for a higher time
+     * limit.
+     */
     @Nullable
     QueuePosition positionOf(QueuePosition byAge, Job job, Claims claims) {
         Wait wait = waits.get(job.key());

@@ -59,7 +59,7 @@ final class FleetRoom {
         onGrant();
     }
 
-    /** Capacity was taken, so refusals remain true. */
+    /** Capacity was granted. The counts of nodes are outdated, but earlier refusals remain valid. */
     void onGrant() {
         if (!byPriority.isEmpty()) {
             byPriority.clear();

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastEnd one of the allocations that end
  * @param limits what the ends give back to the limits of the region
- * @param namespace that of all ends; empty if they have several, none of which has a quota
- * @param startsMax the most allocations
+ * @param namespace the namespace of all ending allocations; empty if they have several, none of which has a quota
+ * @param startsMax the most allocations that may be placed
  * @param jobCountMin a job with fewer allocations is no heir
  */
 public record FreedRoom(
@@ -32,13 +32,13 @@ public record FreedRoom(
         String namespace,
         int startsMax,
         int jobCountMin) {
-    /** With more dependents, one of them is taken to be released. */
+    /** If a job has at least so many dependents, its end is assumed to release one of them. */
     private static final int DEPENDENTS_MAX = 8;
 
     /**
-     * Null if the report frees nothing, or if its ends change who can use the room: they also free a part of the node,
-     * or a quota beside the work of another namespace, may release a dependent, or are failures of a job that keeps its
-     * room.
+     * Returns the room that the report frees. Returns null if it frees nothing, or if its ends change who can use the
+     * room: they also free a part of the node, or a quota beside the work of another namespace, may release a
+     * dependent, or are failures of a job that keeps its room.
      */
     public static @Nullable FreedRoom of(NodeReport report, int startsMax, int jobCountMin, StateView view) {
         NodeRow node = view.node(report.nodeId());

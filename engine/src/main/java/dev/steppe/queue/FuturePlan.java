@@ -136,7 +136,7 @@ final class FuturePlan {
         return count;
     }
 
-    /** The slots for which the account has room: those that fit now, or else those that it is waited for. */
+    /** The slots for which the account has room now, or else the slots for which the waiter awaits the account. */
     private List<Slot> admitted(List<Slot> slots, Account account) {
         Usage ahead = account.reservedBefore(precedence);
         List<Slot> now = fitting(slots, account, account.used().plus(ahead));
@@ -248,7 +248,10 @@ final class FuturePlan {
                 && !waiter.row.type().runsToCompletion();
     }
 
-    /** Nothing if the job has changed since its shortfall was recorded: another evaluation is on its way. */
+    /**
+     * The slot of the placement. Empty if the job has changed since its shortfall was recorded: another evaluation is
+     * on its way.
+     */
     private Stream<Slot> slotOf(Plan.Place place) {
         NodeRow node = Objects.requireNonNull(view.node(place.nodeId()));
         Allocation old = waiter.replaces() && place.previous() != null ? view.allocation(place.previous()) : null;

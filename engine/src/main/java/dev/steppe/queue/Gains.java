@@ -9,7 +9,7 @@ import java.util.Objects;
 final class Gains {
     private Gains() {}
 
-    /** The node may be free sooner than before. */
+    /** Whether the holder may gain from a search, since the node may be free sooner than before. */
     static boolean mayGainFromSooner(int ordinal, Horizon horizon) {
         Booking booking = horizon.previous();
         NodeBooking own = booking.on(ordinal);
@@ -48,7 +48,7 @@ final class Gains {
         return !isGranted && startMs < booking.times().lastMs();
     }
 
-    /** The node has got an allocation. */
+    /** Whether the holder may gain from a search, since the node has a new allocation. */
     static boolean mayGainFromBusier(int ordinal, Horizon horizon) {
         return mayReplaceIdleNode(ordinal, horizon) || lacksPartsOn(ordinal, horizon);
     }

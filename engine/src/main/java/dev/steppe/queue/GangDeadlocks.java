@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This is the detection of deadlocks by reduction. Suppose that all batch work ends, except the members of the gangs
  * that have been {@linkplain Waiter#isStalled stalled} for {@link #WAIT_MS}. A gang that fits then will end too, and
- * gives its room back. Those that remain are stuck. They are taken away from the last in the queue on, until a gang
- * ahead fits. The gang that was taken last yields.
+ * gives its room back. The remaining gangs are stuck. They are removed one by one from the end of the queue, until a
+ * gang ahead fits. The gang that was removed last yields.
  *
  * <p>For example, gangs A, B and C have two members on a node each, and each loses a node for good. None can replace
  * its member. A fits without C, so C yields. A runs and ends, and then B and C do.

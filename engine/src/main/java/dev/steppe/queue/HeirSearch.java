@@ -41,7 +41,7 @@ final class HeirSearch implements Supply {
     private final StateView view;
     private final NodeRow node;
     private final long nowMs;
-    /** What the heirs so far leave of the room. */
+    /** The room that the heirs found so far have left. */
     private NodeAmounts left;
 
     private NamedAmounts limitsLeft;

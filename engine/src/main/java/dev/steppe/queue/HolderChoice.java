@@ -24,7 +24,10 @@ final class HolderChoice {
      * behind them too often.
      */
     static final int HOLDERS_WHEN_DUE = 16;
-    /** For the namespace with the smallest share, as long as it would still have that with all that it holds. */
+    /**
+     * How many competitors may reserve for the namespace with the smallest share, as long as that share would still be
+     * the smallest with all that the namespace holds.
+     */
     static final int HOLDERS_FOR_SHARE = 64;
 
     private final Rivals rivals;
@@ -35,7 +38,7 @@ final class HolderChoice {
     private final Set<Account> awaited = new LinkedHashSet<>();
     private final List<Candidate> holders = new ArrayList<>();
     private int nodeHolderCount;
-    /** Those of {@link #nodeHolderCount} that also need a quota or a limit. */
+    /** How many of the holders in {@link #nodeHolderCount} also need a quota or a limit. */
     private int withAccountsCount;
 
     private int stepCount;

@@ -135,9 +135,7 @@ final class Holders implements Iterable<Candidate> {
         onSooner(ordinal);
     }
 
-    /**
-     * Jobs keep other room of the node for their retries. A holder that has to wait for these looks for another node.
-     */
+    /** The retry holds on the node have changed. Each holder of the node that a hold binds has to search again. */
     void onRetryHold(int ordinal) {
         RetryHolds retries = parts.claims().retries();
         for (Reservation reservation : parts.claims().reservationsOn(ordinal)) {
@@ -180,7 +178,7 @@ final class Holders implements Iterable<Candidate> {
         isMarked = true;
     }
 
-    /** There may be more than before when all batch work has ended. */
+    /** There may be more room than before when all batch work has ended. */
     void onGrowth() {
         changes.hasGrown = true;
         isMarked = true;
@@ -281,7 +279,8 @@ final class Holders implements Iterable<Candidate> {
     }
 
     /**
-     * Holders that have found nothing have waited for this. The next competitor must not miss it for lack of budget.
+     * A holder has given back all its slots, which holders without slots may use. The first such competitor must
+     * search, so that it does not miss the room for lack of budget.
      */
     private void onGivenBack(Candidate giver) {
         changes.hasGrown = true;

@@ -47,7 +47,7 @@ record Horizon(
      *
      * @param startMs {@link Ending#NEVER} if there is none
      * @param afterMs see {@link NodeClaim.Span}
-     * @param beside what the holders ahead have of the node then
+     * @param beside the room that the holders ahead have on the node at that time
      * @param notBeforeMs until when the last holder that it follows lets others backfill, or the start without retries
      */
     record Opening(long startMs, long afterMs, NodeAmounts beside, long notBeforeMs) {}
@@ -79,7 +79,7 @@ record Horizon(
         return parts.calendar();
     }
 
-    /** With which the waiter may evict, and take what moves hold; 0 = it may not. */
+    /** The priority with which the waiter may evict, and use the room that moves hold; 0 = it may not. */
     private int priority() {
         return reach() == Reach.BATCH
                 ? 0
@@ -114,7 +114,7 @@ record Horizon(
         return opening(ordinal, need).startMs;
     }
 
-    /** The same, with the holders that the waiter follows: as few as that time allows. */
+    /** When {@code need} is free on the node, and which holders the waiter follows: as few as that time allows. */
     Opening opening(int ordinal, NodeAmounts need) {
         NodeOutlook outlook = outlook(ordinal);
         List<Reservation> ahead = parts.claims().aheadOf(precedence(), ordinal);
@@ -142,7 +142,7 @@ record Horizon(
         return Objects.requireNonNull(best);
     }
 
-    /** When {@code need} is free beside retries, which will use their room until nobody knows when; 0 without any. */
+    /** When {@code need} is free beside retries, whose end is unknown; 0 if no retry keeps room. */
     private long startMsBeside(NodeAmounts kept, NodeAmounts need, NodeOutlook outlook) {
         if (kept.equals(NodeAmounts.NONE)) {
             return 0;
@@ -173,7 +173,7 @@ record Horizon(
                         reach() == Reach.BATCH ? null : ending -> !ending.job().equals(waiter().job) && mayEnd(ending));
     }
 
-    /** The same with what the holders ahead keep, as far as the waiter cannot follow them. */
+    /** The lasting usage of the account, plus the needs of the holders ahead that the waiter cannot follow. */
     Usage lastingWithHolders(Account account) {
         Usage sum = lasting(account.id);
         Usage ahead = account.reservedBefore(precedence());
@@ -210,7 +210,7 @@ record Horizon(
         return ending.endMs() == Ending.NEVER && mayEnd(ending) ? Ending.SOME_TIME : ending.endMs();
     }
 
-    /** For an allocation that is no batch work. */
+    /** Whether the waiter may count on the end of an allocation that is no batch work. */
     private boolean mayEnd(Ending ending) {
         StateView view = parts.view();
         JobVersion job = view.job(ending.job());

@@ -60,7 +60,7 @@ public final class JobQueue {
     private final OpenHeirs openHeirs = new OpenHeirs();
     /** The waiters that the matcher has. */
     private SequencedMap<JobKey, Waiter> indexed = new LinkedHashMap<>();
-    /** The others; all, while there is no matcher. */
+    /** The waiters that the matcher has not read; all waiters while there is no matcher. */
     private SequencedMap<JobKey, Waiter> unindexed = new LinkedHashMap<>();
     /** Doubles whenever an unfinished index is dropped, so that a stream of changes cannot stop all scheduling. */
     private long sliceCount = SLICE_COUNT;
@@ -70,7 +70,7 @@ public final class JobQueue {
     private CapacityMatcher.@Nullable Indexes indexes;
     private @Nullable QueueView published;
     private @Nullable PastUse pastUse; // null while it does not count
-    /** What the next matcher goes on from. */
+    /** The reservations with which the next matcher begins. */
     private Schedule schedule = Schedule.NONE;
 
     private QueueSettings settings = QueueSettings.NONE;
@@ -204,7 +204,8 @@ public final class JobQueue {
      * The job of a blocked evaluation begins to wait, or waits again after a planner's response.
      *
      * @param shortfall what the planner could not place; null if it answered an earlier leader
-     * @param failedUnder the claims under which that planner placed nothing; null if it did, or if none was woken
+     * @param failedUnder the claims under which that planner placed nothing; null if it placed something, or if the job
+     *     was not woken
      */
     public void add(Evaluation blocked, @Nullable Shortfall shortfall, @Nullable Claims failedUnder, long nowMs) {
         StateView current = Objects.requireNonNull(view);
@@ -387,7 +388,7 @@ public final class JobQueue {
         return matcher == null ? 0 : matcher.visitedCount() + matcher.planningUnits();
     }
 
-    /** What has to be stored now of the namespaces' past use; null if nothing. */
+    /** The command that stores the past use of namespaces; null if none is due. */
     public @Nullable Command takeWrites(long nowMs) {
         return pastUse == null ? null : pastUse.takeWrites(nowMs);
     }

@@ -69,7 +69,7 @@ final class LastingUse {
         private @Nullable JobKey untimed;
     }
 
-    /** How many allocations fit into one domain, like the amounts of {@link OnNode}. */
+    /** How many allocations fit into one domain, in each of the three cases of {@link OnNode}. */
     private static final class Room {
         private long emptyCount;
         private long besideServicesCount;
@@ -261,7 +261,7 @@ final class LastingUse {
         return all;
     }
 
-    /** Whether the job might evict a lasting allocation of those that were found in anyone's way. */
+    /** Whether the job might evict one of the lasting allocations that have been read so far, for any job. */
     boolean mayBePreemptedBy(Job job) {
         return view.config().preemption().isAllowedFor(job.type())
                 && lowestPriority <= PreemptionSearch.victimPriorityMax(job.priority());

@@ -30,14 +30,14 @@ record LostNodes(Map<String, Long> indexes) {
                 : indexes.getOrDefault(view.nodeAt(ordinal).node().id(), NEVER_LOST);
     }
 
-    /** The same, and a node that is lost in this view. */
+    /** A copy that also records the loss of the node in this view. */
     LostNodes plus(String nodeId, StateView view) {
         Map<String, Long> more = new HashMap<>(indexes);
         more.put(nodeId, view.index());
         return new LostNodes(more);
     }
 
-    /** Whether the holder has lost the node. Work that its claim has let backfill takes nothing from it. */
+    /** Whether the holder has lost the node. Work that its claim has let backfill does not count as a loss. */
     static boolean isLost(NodeBooking node, Horizon horizon) {
         NodeBooking before = horizon.previous().on(node.ordinal());
         Reservation claim = before == null ? null : before.claim();

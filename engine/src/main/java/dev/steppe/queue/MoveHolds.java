@@ -49,7 +49,7 @@ final class MoveHolds {
     private final Map<String, NodeMoves> nodes = new HashMap<>(); // its order has no effect
     private final Set<String> changedNodeIds = new HashSet<>(); // its order has no effect
     private final Set<AllocationId> asking = new HashSet<>(); // look-up only
-    /** At least the jobs on whose priority a hold depends. */
+    /** A superset of the jobs on whose priority a hold depends. */
     private final Set<JobKey> ranked = new HashSet<>(); // look-up only
 
     private final BitSet changed = new BitSet();
@@ -62,7 +62,7 @@ final class MoveHolds {
     private @Nullable QueueView ownView;
     private int lowestPriority = Integer.MAX_VALUE;
 
-    /** A move with what its allocation has. */
+    /** A move with the amounts and ports of its allocation. */
     private record Item(StoredMove move, String fromNodeId, NodeAmounts amounts, List<Integer> ports, JobKey job) {
         boolean hasArrived() {
             return move.phase() == Phase.PAIRED || hasLeft();
@@ -282,7 +282,7 @@ final class MoveHolds {
         return all.equals(NodeAmounts.NONE) ? null : new MoveHold(peak.plus(claimedPorts), all, roomFor, priority);
     }
 
-    /** At most the priority of each job whose move has yet to take its room, and so competes with waiting jobs. */
+    /** A lower bound for the priorities of the jobs whose moves hold no room yet, and so compete with waiting jobs. */
     int lowestPriority() {
         return lowestPriority;
     }

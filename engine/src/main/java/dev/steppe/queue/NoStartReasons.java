@@ -29,8 +29,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says why a waiting job of one view has no expected start ({@code engine/docs/jobs/queue.md#expected-start}). Used by
- * one thread.
+ * Explains why a waiting job of one view has no expected start ({@code engine/docs/jobs/queue.md#expected-start}). Used
+ * by one thread.
  */
 public final class NoStartReasons {
     /** The forecast has ended before the job's turn. */
@@ -63,7 +63,10 @@ public final class NoStartReasons {
         return ExpectedStart.unknown(ReasonCode.START_DEPENDS.with(subject));
     }
 
-    /** Null if the job competes for capacity, in a region that can make a forecast. */
+    /**
+     * The reason for which the job gets no forecast; null if it competes for capacity, in a region that can make a
+     * forecast.
+     */
     static @Nullable ExpectedStart withoutForecast(QueueEntry entry, StateView view) {
         if (entry.isGated()) {
             JobGate gate = JobGate.of(view, entry.key());
@@ -77,7 +80,7 @@ public final class NoStartReasons {
                 : null;
     }
 
-    /** Why the job has no start whatever ends at its time limit; null if it may have one. */
+    /** Why the job cannot start even after all work with a time limit has ended; null if it may start. */
     public @Nullable ExpectedStart despiteTimeLimits(JobKey job) {
         QueueEntry entry = entryOf(job);
         ExpectedStart reason = entry == null ? ANOTHER_ATTEMPT : reasonOf(entry, false);
@@ -165,7 +168,7 @@ public final class NoStartReasons {
                 .orElse(null);
     }
 
-    /** A job that has room waits for what the holder of that room waits for. */
+    /** If the job's room is reserved, returns the reason for which the holder of that room waits. */
     private @Nullable ExpectedStart behindHolder(QueueEntry entry, Claims claims) {
         Set<JobKey> holders = new TreeSet<>();
         for (WaitingGroup waiting : entry.groups()) {

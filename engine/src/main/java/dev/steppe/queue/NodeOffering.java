@@ -38,7 +38,7 @@ final class NodeOffering implements Supply {
     private @Nullable RequirementKey lastRequirements;
     private Suitability lastSuitability = Suitability.MAYBE;
 
-    /** What the reservations with these bits leave. */
+    /** The room that the reservations with these bits leave to other jobs. */
     private record Spare(long reservationBits, NodeAmounts amounts) {}
 
     NodeOffering(int ordinal, QueueParts parts, FleetRoom fleet, long nowMs) {
@@ -53,7 +53,7 @@ final class NodeOffering implements Supply {
         uncounted = new ArrayList<>(parts.claims().grantsOn(ordinal));
     }
 
-    /** Takes what was granted before, as far as that holds against {@code waiter}; returns whether there was any. */
+    /** Subtracts the earlier grants that hold against {@code waiter}; returns whether there were any. */
     boolean countGrantsBefore(Waiter waiter) {
         if (uncounted.isEmpty()) {
             return false;
@@ -214,7 +214,7 @@ final class NodeOffering implements Supply {
                 : Suitability.NOT_NOW;
     }
 
-    /** For a demand whose requirements the node meets. */
+    /** Whether one more allocation of the demand may fit. The node must meet the demand's requirements. */
     @Override
     public boolean takes(Demand demand) {
         Waiter waiter = demand.waiter;

@@ -129,7 +129,7 @@ final class NodeOutlook {
     /**
      * What is sure to have come free when a job with this {@code need} starts: the allocations that end by
      * {@code knownMs}, those without whose end it never fits, and the least of the others if one more must end. Any of
-     * those may be the last to end.
+     * the others may be the last to end.
      *
      * @param isLost whether others may take what the allocation frees
      */

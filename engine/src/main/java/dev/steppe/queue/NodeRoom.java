@@ -18,7 +18,7 @@ final class NodeRoom {
     private final int ordinal;
     private final ReclaimRule reclaim;
     private final List<Held> taken = new ArrayList<>();
-    /** The answers of {@link #hasParts} since anything was taken, as all lanes of one request ask the same. */
+    /** Caches {@link #hasParts} until the next {@link #take}, as all lanes with one request need the same result. */
     private final IdentityHashMap<GroupRequest, Boolean> answers = new IdentityHashMap<>(2); // look-up only
 
     private NodeAmounts left;
@@ -49,7 +49,7 @@ final class NodeRoom {
         return left;
     }
 
-    /** Amounts alone. */
+    /** Whether the amounts of one more allocation fit; {@link #hasParts} checks its parts. */
     boolean covers(Demand.Needs needs) {
         // Below level 4, an allocation takes more named amounts than its largest phase needs.
         return left.covers(needs.amounts().on(ordinal, view))
@@ -94,7 +94,7 @@ final class NodeRoom {
         answers.clear();
     }
 
-    /** By the planner's own code. */
+    /** Assigns the ports, cores and devices of one allocation with the planner's own code. */
     private NodeOffer parts(Demand.Needs needs, boolean takesOver) {
         GroupRequest parts = needs.parts();
         return parts.isEverywhere()

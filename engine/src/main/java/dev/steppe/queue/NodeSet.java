@@ -82,7 +82,10 @@ final class NodeSet implements Supply {
         return false;
     }
 
-    /** Else remembers its room, if it is not claimed. */
+    /**
+     * Whether an unclaimed node that was found earlier has at least as much room. If not, remembers the room of this
+     * node, unless it is claimed.
+     */
     private boolean isOutdone(int ordinal) {
         NodeAmounts room = parts.calendar().room(ordinal, rule.priority());
         for (NodeAmounts other : unclaimedRooms) {
@@ -136,7 +139,10 @@ final class NodeSet implements Supply {
         return offerings.computeIfAbsent(ordinal, offeringOf);
     }
 
-    /** For a demand of the lane that was last found {@linkplain #suitabilityFor suitable}. */
+    /**
+     * Whether a node has room for the demand, which must be of the lane that was last found {@linkplain #suitabilityFor
+     * suitable}.
+     */
     @Override
     public boolean takes(Demand demand) {
         if (demand.refusedByNumber >= members.number || !parts.accounts().admit(demand, null, nowMs)) {

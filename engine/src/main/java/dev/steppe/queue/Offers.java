@@ -48,7 +48,7 @@ final class Offers {
 
     private final Set<Account> toServe = new LinkedHashSet<>();
     private long round;
-    /** Room only shrinks while this stays the same. */
+    /** Counts the events that may have added room. While it stays the same, room only shrinks. */
     private long growthCount;
 
     private long nowMs;
@@ -94,7 +94,10 @@ final class Offers {
         chosen = null;
     }
 
-    /** Also an account that has grown in this round, because a grant has replaced a reservation. */
+    /**
+     * Queues the grown accounts to be served. An account may also grow within a round, when a grant replaces a
+     * reservation.
+     */
     private void noteGrown() {
         for (Account account : parts.accounts().grown()) {
             index.unpark(account);
@@ -197,7 +200,7 @@ final class Offers {
         }
     }
 
-    /** As many allocations as fit if the demand evicts with this priority. */
+    /** Grants as many allocations as fit on the node if the demand evicts with this priority. */
     private void grantOn(int ordinal, Demand demand, int priority, NodeOffering current) {
         NodeAmounts need = demand.shape.need().amounts();
         if (parts.calendar().hasRoom(ordinal, priority, need)
@@ -249,7 +252,10 @@ final class Offers {
         }
     }
 
-    /** Its planner may have worked on an older view, or was kept from nodes whose claims have ended since. */
+    /**
+     * Looks for nodes for a new demand. Its planner may have worked on an older view, or was kept from nodes whose
+     * claims have ended since.
+     */
     private void serveShapeOf(Demand sample) {
         Demand.Needs needs = Objects.requireNonNull(sample.needs);
         Demand first = admittedLike(sample);
@@ -310,7 +316,10 @@ final class Offers {
         return new NodeOffering(ordinal, parts, fleet, nowMs);
     }
 
-    /** The offered nodes only become fewer. The whole fleet includes them. */
+    /**
+     * Creates a set whose number lets earlier refusals count: the offered nodes only become fewer, and the whole fleet
+     * includes them.
+     */
     private NodeSet nodeSet(IntPredicate isMember, boolean isWholeFleet) {
         NodeSet.Members members = new NodeSet.Members(isMember, 2 * growthCount + (isWholeFleet ? 1 : 0));
         return new NodeSet(members, this::offeringOf, parts, nowMs);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@link JobQueue}.
  */
 final class OpenHeirs {
-    /** In the order of their entries. */
+    /** The heirs in the order of their entries. */
     private final Map<JobKey, Open> byJob = new LinkedHashMap<>();
 
     private final NavigableMap<Integer, Integer> countsByPriority = new TreeMap<>();
@@ -31,7 +31,7 @@ final class OpenHeirs {
         countsByPriority.merge(priority, 1, Integer::sum);
     }
 
-    /** False also if a later entry has named the job again. */
+    /** Whether the heir is still open; false if a later entry has named its job again. */
     boolean contains(Heir heir) {
         Open open = byJob.get(heir.job());
         return open != null && open.heir().equals(heir);
@@ -55,7 +55,7 @@ final class OpenHeirs {
         }
     }
 
-    /** {@code Integer.MIN_VALUE} if there is none. */
+    /** The highest priority of an open heir; {@code Integer.MIN_VALUE} if there is none. */
     int highestPriority() {
         return countsByPriority.isEmpty() ? Integer.MIN_VALUE : countsByPriority.lastKey();
     }

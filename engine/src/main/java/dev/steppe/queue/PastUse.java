@@ -24,8 +24,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What namespaces have used of each node pool ({@code engine/docs/jobs/queue.md#past-use}). The leader's follows every
- * view, also while no job waits. Owned by one thread.
+ * What namespaces have used of each node pool ({@code engine/docs/jobs/queue.md#past-use}). The leader's instance
+ * follows every view, also while no job waits. Owned by one thread.
  *
  * <p>Past use is the mean of the dominant fraction over time, in which a moment counts half after each half-life. A
  * namespace that has used the whole pool for one half-life has 0.5, and after another idle one 0.25. Between two
@@ -80,7 +80,7 @@ final class PastUse {
         }
     }
 
-    /** Of one namespace in one pool. */
+    /** The present and past use of one namespace in one pool. */
     private final class Use {
         private NodeAmounts amounts = NodeAmounts.NONE;
         private double present;
@@ -97,7 +97,7 @@ final class PastUse {
         this.halfLifeMs = halfLifeMs;
     }
 
-    /** As the leader has stored it; null if past use does not count under these settings. */
+    /** Reads the past use that the leader has stored; null if it does not count under these settings. */
     static @Nullable PastUse storedIn(StateView view, QueueSettings settings) {
         long halfLifeMs = halfLifeMsOf(settings);
         if (halfLifeMs == 0) {
@@ -118,7 +118,7 @@ final class PastUse {
         return all;
     }
 
-    /** 0 if past use does not count. */
+    /** The half-life under these settings; 0 if past use does not count. */
     static long halfLifeMsOf(QueueSettings settings) {
         return settings.weights().isEmpty() ? 0 : settings.policy().shareHalfLifeMs();
     }
@@ -193,7 +193,7 @@ final class PastUse {
         }
     }
 
-    /** False if a node was removed, or has moved to another pool. */
+    /** Updates the capacities of the pools. Returns false if a node was removed, or has moved to another pool. */
     private boolean followNodes(StateView before, StateView after) {
         if (FreedNodes.isRenumbered(before, after)) {
             return false;
@@ -254,7 +254,7 @@ final class PastUse {
         return byNamespace.computeIfAbsent(namespace, _ -> new TreeMap<>()).computeIfAbsent(pool, _ -> new Use());
     }
 
-    /** Null if no namespace has used anything. Amortized O(1) for each change. */
+    /** The present snapshot; null if no namespace has used anything. Amortized O(1) for each change. */
     @Nullable
     Snapshot snapshot() {
         if (snapshot == null && !byNamespace.isEmpty()) {
@@ -282,7 +282,7 @@ final class PastUse {
         updateAll(nowMs);
     }
 
-    /** A fraction of the pool, from 0 to 1. */
+    /** The past use of the namespace, as a fraction of the pool from 0 to 1. */
     double of(String namespace, String pool, long nowMs) {
         SortedMap<String, Use> pools = byNamespace.get(namespace);
         Use use = pools == null ? null : pools.get(pool);

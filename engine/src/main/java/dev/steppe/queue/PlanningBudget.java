@@ -30,7 +30,10 @@ final class PlanningBudget {
     private static final long CREDIT_KEPT = CREDIT_MAX * 3 / 4;
     /** After 4 ms, the leader turns to its other duties. */
     private static final long CYCLE_UNITS = 20_000;
-    /** While all reservations may be missing, and any capacity that is offered meanwhile could be lost. */
+    /**
+     * The units of a cycle in which all reservations may be missing, and any capacity that is offered meanwhile could
+     * be lost.
+     */
     private static final long FIRST_CYCLE_UNITS = 10 * CYCLE_UNITS;
 
     private static final long ALLOWANCE_PER_MS = 1;
@@ -129,7 +132,7 @@ final class PlanningBudget {
         return cycleLeft > CYCLE_UNITS / 2;
     }
 
-    /** The same for a step that can wait. */
+    /** Whether a step may begin that could also wait. */
     boolean allows(Extra extra) {
         return allowsMore() && (hasAllowance(extra) || credit > CREDIT_KEPT);
     }
@@ -138,7 +141,7 @@ final class PlanningBudget {
         return allowanceOf(extra).units > 0;
     }
 
-    /** Units that were {@linkplain #spend spent} on such a step. */
+    /** Charges the allowance with the units that were {@linkplain #spend spent} on such a step. */
     void charge(Extra extra, long units) {
         allowanceOf(extra).units -= hasAllowance(extra) ? units : 0;
     }

@@ -85,7 +85,7 @@ final class QueueEntry {
         return nowMs < byAgeFromMs ? bySize : byAge;
     }
 
-    /** In the order of the job. */
+    /** The groups that have waiting allocations, in the order of the job. */
     List<WaitingGroup> groups() {
         if (groups == null) {
             Map<String, Integer> counts = waitingCounts();

@@ -59,13 +59,13 @@ public final class QueueReport {
 
     /** Finds the expected starts of a report. */
     public interface Forecaster {
-        /** The present log time; that of a view stands still while nothing is written. */
+        /** The present log time; the time of a view does not advance while nothing is written. */
         long nowMs();
 
         /**
          * Returns the expected start of each job.
          *
-         * @param jobs those that compete for capacity, with the first of each node pool first
+         * @param jobs the jobs that compete for capacity, with the first of each node pool first
          * @param wanted the only job whose start will be read; null = all
          */
         Function<JobKey, ExpectedStart> startsOf(List<JobKey> jobs, @Nullable JobKey wanted);
@@ -86,7 +86,7 @@ public final class QueueReport {
         return of(view, leaders, null);
     }
 
-    /** The same with expected starts, unless {@code forecaster} is null. */
+    /** The queue in {@code view} with expected starts, unless {@code forecaster} is null. */
     public static QueueStatus of(StateView view, @Nullable QueueView leaders, @Nullable Forecaster forecaster) {
         QueueReport report = new QueueReport(view, leaders, forecaster);
         SortedMap<String, List<Placed>> byPool = report.byPool(report.entries());
@@ -106,7 +106,7 @@ public final class QueueReport {
         return ofJob(job, view, leaders, null);
     }
 
-    /** The same with its expected start, unless {@code forecaster} is null. */
+    /** One waiting job with its expected start, unless {@code forecaster} is null. */
     public static Optional<WaitingJob> ofJob(
             JobKey job, StateView view, @Nullable QueueView leaders, @Nullable Forecaster forecaster) {
         if (QueueEntry.blockedOf(job, view) == null) {
@@ -133,7 +133,9 @@ public final class QueueReport {
         return positionOf(job, job.priority(), QueueEntry.blockedOf(job.key(), view), view, claims);
     }
 
-    /** The same for a stored job. If it waits, it does so with the priority of its evaluation. */
+    /**
+     * The position from which a stored job competes for these claims. A waiting job has the priority of its evaluation.
+     */
     public static QueuePosition positionOfStored(JobVersion job, StateView view, Claims claims) {
         Evaluation row = QueueEntry.blockedOf(job.key(), view);
         int priority = row == null ? job.spec().priority() : QueuePosition.priorityOf(row, job);
@@ -166,7 +168,10 @@ public final class QueueReport {
         return entries;
     }
 
-    /** In the order in which they would start if each started whole in its turn, and nothing ended meanwhile. */
+    /**
+     * The jobs of each pool, in the order in which they would start if each started whole in its turn, and nothing
+     * ended meanwhile.
+     */
     private SortedMap<String, List<Placed>> byPool(List<QueueEntry> entries) {
         SortedMap<String, List<Placed>> byPool = new TreeMap<>();
         if (entries.isEmpty()) {
@@ -198,7 +203,7 @@ public final class QueueReport {
                 .findFirst();
     }
 
-    /** Null without a forecaster. */
+    /** The expected start of each job; null without a forecaster. */
     private @Nullable Function<JobKey, ExpectedStart> forecast(
             SortedMap<String, List<Placed>> byPool, @Nullable Forecaster forecaster, @Nullable JobKey wanted) {
         if (forecaster == null) {

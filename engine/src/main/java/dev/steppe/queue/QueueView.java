@@ -8,7 +8,7 @@ import dev.steppe.state.StateView;
  * out, and the claims in it. On a newer view a planner could give capacity away before the queue has seen it.
  */
 public record QueueView(StateView view, Claims claims, Schedule schedule) {
-    /** Without reservations. */
+    /** Creates a view without a schedule. */
     public QueueView(StateView view, Claims claims) {
         this(view, claims, Schedule.NONE);
     }

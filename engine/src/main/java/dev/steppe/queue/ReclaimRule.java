@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The live allocations whose resources a waiting allocation may take over.
  *
- * @param priority that of the waiting job if it may preempt; 0 = it may not
+ * @param priority the priority of the waiting job if it may preempt; 0 = it may not
  * @param replaced the waiting job if its allocations may replace running ones; else null
  */
 record ReclaimRule(int priority, @Nullable JobKey replaced) {

@@ -26,7 +26,7 @@ final class ReservationPlanner {
     /** Services are waited for only this many times as long as {@code After}, unless one is stopped meanwhile. */
     static final int SERVICE_WAIT_FACTOR = 10;
 
-    /** Nothing says that a service will ever stop, and the held capacity is idle meanwhile. */
+    /** Caps the wait for services: a service may never stop, and the held capacity is idle meanwhile. */
     static final long SERVICE_WAIT_MAX_MS = 3_600_000;
 
     /** For so long a holder keeps its slots while one of its nodes is away, which is enough for a reboot. */
@@ -173,13 +173,16 @@ final class ReservationPlanner {
                 : holder.lane.reclaim().priority() != 0;
     }
 
-    /** For a holder that is due. */
+    /** The log time until which a holder that is due counts on the end of services. */
     private long serviceWaitEndMs(Candidate holder) {
         long afterMs = Math.max(1_000, holder.dueMs - holder.waiter.sinceMs);
         return Math.max(holder.dueMs, serviceStopMs) + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
     }
 
-    /** For how many allocations it reserves: with shares, those that it gets before it is another's turn. */
+    /**
+     * For how many allocations the holder reserves. With shares, these are the allocations that it gets before another
+     * namespace has the turn.
+     */
     private int turnCount(Candidate holder, boolean isBelowShare) {
         Demand first = holder.waiter.demands.getFirst();
         int wantedCount = holder.waiter.allocationCount();

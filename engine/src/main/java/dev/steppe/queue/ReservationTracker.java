@@ -205,7 +205,7 @@ final class ReservationTracker {
         onGrowth();
     }
 
-    /** Jobs keep other room of the node for their retries than before. */
+    /** The retry holds on the node have changed. */
     void onRetryHold(int ordinal) {
         if (!holders.isEmpty()) {
             holders.onRetryHold(ordinal);
@@ -223,7 +223,7 @@ final class ReservationTracker {
         mustReorder = true;
     }
 
-    /** There may be more than before when all batch work has ended. */
+    /** There may be more room than before when all batch work has ended. */
     void onGrowth() {
         contenders.onGrowth();
         holders.onGrowth();
@@ -286,7 +286,7 @@ final class ReservationTracker {
         } while (budget.allowsMore() && (contenders.hasBacklog() || isPassDue(nowMs) || contenders.retry()));
     }
 
-    /** Allocates nothing. */
+    /** Whether a pass has work to do. Allocates nothing. */
     private boolean isPassDue(long nowMs) {
         int newPlaceCount = budget.holdersMax(!holders.changes().nodes.isEmpty());
         if (newPlaceCount != placeCount) {

@@ -6,7 +6,7 @@ import java.util.Set;
 /** Candidates for which nothing can come free, in the order in which they try again. */
 final class Retries {
     private final Set<Candidate> candidates = new LinkedHashSet<>();
-    /** So many of the first have not seen the latest change. */
+    /** How many of the first candidates have not tried again since the latest change. */
     private int dueCount;
 
     void add(Candidate candidate) {
@@ -22,7 +22,7 @@ final class Retries {
         return candidates.remove(candidate);
     }
 
-    /** Any of them may fit by now. */
+    /** Makes all candidates due, since any of them may fit by now. */
     void onChange() {
         dueCount = candidates.size();
     }

@@ -169,7 +169,10 @@ final class RetryHoldTracker {
         }
     }
 
-    /** Allocates nothing, and is false for all work that runs or has succeeded. */
+    /**
+     * Whether the allocation has failed, timed out or was lost, or was stopped for a lost member. False for all work
+     * that runs or has succeeded. Allocates nothing.
+     */
     private static boolean hasBrokenOff(AllocationCursor row) {
         if (!row.isTerminal()) {
             return false;
@@ -221,7 +224,7 @@ final class RetryHoldTracker {
                 row.status().overdue());
     }
 
-    /** For a row that {@link #hasBrokenOff}: whether the current version lets it be replaced before {@code byMs}. */
+    /** Whether the current version lets a row that {@link #hasBrokenOff} be replaced before {@code byMs}. */
     private static boolean isToBeReplaced(Allocation row, JobVersion job, long byMs, StateView view) {
         TaskGroup group = job.spec().group(row.slot().group()).orElse(null);
         if (group == null || row.history().next() != null || !row.origin().isOf(job)) {
@@ -260,7 +263,7 @@ final class RetryHoldTracker {
         return holds;
     }
 
-    /** Returns whether the job keeps other room than before. */
+    /** Recomputes the holds of the job, and returns whether they have changed. */
     private static boolean settle(JobKey key, JobGaps job, StateView view, long nowMs) {
         JobVersion version = view.job(key);
         boolean keepsRoom = keepsRoom(version);

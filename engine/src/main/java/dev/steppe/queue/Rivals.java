@@ -65,7 +65,7 @@ final class Rivals {
 
     /**
      * The namespaces whose jobs may ask for a higher time limit. They need have no waiters, but a smaller share
-     * reserves against them too. Returns whether that is news.
+     * reserves against them too. Returns whether the set has changed.
      */
     @SuppressWarnings("ReferenceEquality") // Each change makes a new set.
     boolean setExtending(Set<String> namespaces) {
@@ -101,7 +101,7 @@ final class Rivals {
         arrived.clear();
     }
 
-    /** Only with weights. */
+    /** The arena in which the candidate competes. Requires weights. */
     Shares.Arena arenaOf(Candidate candidate) {
         return Objects.requireNonNull(parts.shares()).arenaOf(candidate.waiter.demands.get(0), parts.reader());
     }
@@ -111,7 +111,7 @@ final class Rivals {
         return exceeds(candidate, true, gain.times(-1), gain);
     }
 
-    /** The same for every rival. */
+    /** Whether every rival would still have the larger share if it lost {@code gain} to the candidate's namespace. */
     boolean isSmallest(Candidate candidate, NodeAmounts gain) {
         return exceeds(candidate, false, gain.times(-1), gain);
     }
@@ -179,8 +179,9 @@ final class Rivals {
     }
 
     /**
-     * The same for a holder after the latest changes; {@code before} itself if nothing differs. A rival that it has
-     * held against gets its turn back only when it is below by a whole allocation, so that claims do not flap.
+     * The rivals to which a holder yields after the latest changes; {@code before} itself if nothing differs. A rival
+     * that it has held against gets its turn back only when it is below by a whole allocation, so that claims do not
+     * flap.
      */
     SortedSet<String> yieldsAfterChanges(Candidate holder, SortedSet<String> before) {
         Shares.Arena arena = arenaOf(holder);
@@ -207,7 +208,10 @@ final class Rivals {
         return after == null ? before : after;
     }
 
-    /** Between two that use nothing, past use alone decides: where one job fits at once, no margin is ever reached. */
+    /**
+     * Between two namespaces that use nothing, past use alone decides: where one job fits at once, no margin is ever
+     * reached.
+     */
     private static boolean regainsTurn(String rival, Candidate holder, Shares.Arena arena) {
         long own = arena.share(holder.namespace());
         return (arena.isIdle(rival, NodeAmounts.NONE) && arena.isIdle(holder.namespace(), NodeAmounts.NONE))

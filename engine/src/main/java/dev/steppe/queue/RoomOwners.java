@@ -122,7 +122,7 @@ final class RoomOwners {
                 && parts.reader().feasibility(needs, parts.view()).meetsRequirements(ordinal);
     }
 
-    /** Wakes those whose accounts have room for them by now. */
+    /** Wakes the jobs of this class whose accounts have room for them by now. */
     void followAccounts(long nowMs) {
         for (int i = 0; i < owners.size(); i++) {
             Waiter waiter = waiters.get(owners.get(i));

@@ -46,12 +46,12 @@ public final class Schedule {
         return renewalMs;
     }
 
-    /** The same with the past use by which it was ordered. */
+    /** A copy with the past use by which the schedule was ordered. */
     Schedule with(PastUse.@Nullable Snapshot newPastUse) {
         return new Schedule(viewIndex, bookings, lowestPriority, serviceStopMs, newPastUse);
     }
 
-    /** Null if there is none. */
+    /** The past use by which the schedule was ordered; null if there is none. */
     PastUse.@Nullable Snapshot pastUse() {
         return pastUse;
     }
@@ -60,7 +60,7 @@ public final class Schedule {
         return viewIndex;
     }
 
-    /** In the order of the queue. */
+    /** The bookings in the order of the queue. */
     List<Booking> bookings() {
         return bookings;
     }

@@ -36,7 +36,7 @@ final class Shares {
 
     private final @Nullable PastUse pastUse;
     private final Map<String, Int2ObjectHashMap<Use>> byNode = new HashMap<>(); // by namespace; only summed
-    /** By requirements, and by pairs of arenas. The order does not matter. */
+    /** The cached arenas, by requirements and by pairs of arenas. The order does not matter. */
     private final Map<Object, Choice> arenas = new HashMap<>();
 
     private final List<Arena> distinct = new ArrayList<>();
@@ -128,13 +128,13 @@ final class Shares {
             return tenantOf(namespace).share;
         }
 
-        /** The same if it also had {@code more}, which may be negative. */
+        /** The share of the namespace if it also had {@code more}, which may be negative. */
         long share(String namespace, NodeAmounts more) {
             Tenant tenant = tenantOf(namespace);
             return more.isNone() ? tenant.share : shareOf(tenant, more);
         }
 
-        /** Whether the namespace would use nothing of it if it also had {@code more}. */
+        /** Whether the namespace would use nothing of the arena if it also had {@code more}. */
         boolean isIdle(String namespace, NodeAmounts more) {
             return tenantOf(namespace).use.live.plus(more).isNone();
         }
@@ -196,7 +196,7 @@ final class Shares {
         }
     }
 
-    /** Answers for this log time from now on. */
+    /** Sets the log time for which shares are computed. */
     void at(long newNowMs) {
         nowMs = pastUse == null ? 0 : newNowMs;
     }
@@ -318,7 +318,7 @@ final class Shares {
         return new Arena(rule, nodes);
     }
 
-    /** The nodes that are in both. */
+    /** The arena of the nodes that are in both arenas. */
     Arena common(Arena left, Arena right) {
         return left.equals(right)
                 ? left

@@ -6,8 +6,8 @@ import dev.steppe.model.job.NamedAmounts;
 /**
  * What one allocation needs and for how long: the key of the {@link WaiterIndex}.
  *
- * @param amounts of its node, without ports
- * @param limits of the region
+ * @param amounts the amounts that it needs of its node, without ports
+ * @param limits the amounts that it needs of the region's limits
  * @param devices thousandths by the name under which they are requested, as a quota counts them
  * @param runMs {@link #UNLIMITED} for an allocation without {@code MaxRunDuration}
  * @param count how many such allocations the accounts must admit at once: more than 1 only for a gang
@@ -26,7 +26,7 @@ record Size(NodeAmounts amounts, NamedAmounts limits, NamedAmounts devices, long
     /** More than the parts of any allocation, so that gangs have subtrees of their own, by their counts. */
     private static final long GANG_PARTS = 1L << 44;
 
-    /** Of an allocation that starts by itself, and names no device. */
+    /** The size of an allocation that starts by itself, and names no device. */
     Size(NodeAmounts amounts, NamedAmounts limits, long runMs) {
         this(amounts, limits, NamedAmounts.NONE, runMs, 1);
     }

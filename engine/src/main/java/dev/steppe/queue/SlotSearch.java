@@ -45,7 +45,10 @@ final class SlotSearch {
     private long lastMs = Ending.NEVER;
     private boolean isBehindOthers;
 
-    /** The slots on the nodes of holders ahead if these held nothing, as far as they are needed. */
+    /**
+     * How many slots the nodes of the holders ahead would have without their reservations; counted only as far as
+     * needed.
+     */
     private int reservedCount;
 
     private long units;

@@ -13,7 +13,7 @@ interface Supply {
         NEVER
     }
 
-    /** That of the only node; else {@link SizeTree#ANY_CLASS}. */
+    /** The class of the node if the supply is one node; else {@link SizeTree#ANY_CLASS}. */
     int nodeClass();
 
     /** The next calls are about demands of at least this size that may evict with this priority. */
@@ -22,11 +22,11 @@ interface Supply {
     /**
      * False only if no demand from {@code position} on fits that has at least this size.
      *
-     * @param namespace of those demands; null = any
+     * @param namespace the namespace of those demands; null = any
      */
     boolean mayTake(ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least);
 
-    /** For the lane of {@code sample}, by what its demands have in common. */
+    /** Whether the lane of {@code sample} is worth a search, judged by the needs that its demands have in common. */
     Suitability suitabilityFor(Demand sample, QueuePosition first, Size least);
 
     /** Whether one more allocation of the demand is worth a planner's attempt. */

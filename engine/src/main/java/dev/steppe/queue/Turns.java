@@ -17,7 +17,7 @@ import java.util.SortedSet;
  * allocation of A, A yields to B, and B is first.
  */
 final class Turns {
-    /** The bits of a turn that say since when its namespace has had its number. */
+    /** The bits of a turn that record since when its namespace has had its number. */
     private static final int SENIORITY_BITS = 40;
 
     private final QueueParts parts;

@@ -35,7 +35,7 @@ final class UnknownStarts {
         this.open = open;
     }
 
-    /** For a waiter behind these holders, whose starts are unknown. Visits every node. */
+    /** Creates the rule for a waiter behind these holders, whose starts are unknown. Visits every node. */
     static UnknownStarts aheadOf(Waiter waiter, List<Candidate> holders, QueueParts parts) {
         if (holders.isEmpty()) {
             return NONE;

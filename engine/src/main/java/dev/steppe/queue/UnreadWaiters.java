@@ -41,7 +41,7 @@ public final class UnreadWaiters {
 
     private final PluginChecks checks;
     private final LongPredicate reader;
-    /** Those with unread jobs come in this order; a cohort may have run empty. */
+    /** The cohorts with unread jobs, in the order in which they are read; a cohort may have run empty. */
     private final ArrayDeque<Cohort> cohorts = new ArrayDeque<>();
     /** A cohort for each head that has left and is not replaced yet. */
     private final ArrayDeque<Cohort> vacancies = new ArrayDeque<>();
@@ -147,7 +147,7 @@ public final class UnreadWaiters {
         dropReadCohorts();
     }
 
-    /** Whether all are known to be read. */
+    /** Whether all blocked evaluations are known to be read. */
     public boolean isEmpty() {
         return cohorts.isEmpty();
     }

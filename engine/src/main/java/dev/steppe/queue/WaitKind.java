@@ -91,7 +91,7 @@ enum WaitKind {
         return new Wait(this, subject);
     }
 
-    /** For a kind whose text has no subject. */
+    /** The wait of a kind whose text has no subject. */
     Wait alone() {
         return of("");
     }
@@ -172,7 +172,7 @@ enum WaitKind {
             }
         }
 
-        /** In the order of the queue; read-only. */
+        /** The subscribers of the event in the order of the queue; read-only. */
         NavigableSet<Waiter> of(Event event) {
             return Objects.requireNonNull(byEvent.get(event));
         }

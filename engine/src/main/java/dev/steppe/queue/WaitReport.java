@@ -43,7 +43,10 @@ public final class WaitReport {
         blocked = Objects.requireNonNull(entry.blocked);
     }
 
-    /** Null if the job does not exist. {@code leaders} is what the leader shows its planners, null on other servers. */
+    /**
+     * The state of the job; null if the job does not exist. {@code leaders} is what the leader shows its planners, null
+     * on other servers.
+     */
     public static @Nullable JobState stateOf(
             JobKey key, StateView view, PluginChecks checks, @Nullable QueueView leaders) {
         JobState state = JobInspection.stateOf(key, view, checks);
@@ -106,7 +109,7 @@ public final class WaitReport {
                 .orElse(wait);
     }
 
-    /** Each completes "the job waits for". */
+    /** The texts of the job's waits. Each text completes "the job waits for". */
     List<String> texts() {
         if (!entry.isGated()) {
             return waits().stream().map(Wait::text).distinct().toList();
@@ -171,7 +174,10 @@ public final class WaitReport {
         }
     }
 
-    /** The accounts whose free part earlier jobs claim. Without the leader's claims, as its planner has found them. */
+    /**
+     * The accounts whose free part earlier jobs claim. Without the leader's claims, these are the accounts that the
+     * job's planner has found claimed.
+     */
     private Collection<Wait> claimedAccounts() {
         if (accounts.knowsClaims()) {
             return accounts.usedUpOrClaimed(entry, blocked);

@@ -33,14 +33,17 @@ final class Waiter {
     final boolean isStalled;
 
     Evaluation row;
-    /** Null until a planner of this leader has said what it could not place. */
+    /**
+     * The allocations that could not be placed; null until a planner of this leader has reported them, or they are
+     * recovered from the evaluation.
+     */
     @Nullable
     Shortfall shortfall;
 
     List<Demand> demands = List.of();
-    /** None unless it is known what the demands need. */
+    /** The topology of the job; none unless the needs of the demands are known. */
     Topology topology = Topology.NONE;
-    /** Those of all its demands. */
+    /** The accounts of all its demands. */
     List<Account> accounts = List.of();
 
     final List<ClaimTable.Grant> grants = new ArrayList<>();
@@ -100,7 +103,7 @@ final class Waiter {
         return count;
     }
 
-    /** The least that they take from the account. */
+    /** The least that all its waiting allocations need of the account. */
     Usage partOf(AccountId account) {
         Usage sum = Usage.NONE;
         for (Demand demand : demands) {

@@ -43,7 +43,7 @@ final class WaiterIndex {
      * @param amountNames the named amounts of a node that the demands need. A full fleet leaves small jobs waiting that
      *     need such an amount, and large jobs that need none; together they would seem to fit everywhere
      * @param isGang gangs of small members would make a lane of large jobs seem to fit everywhere
-     * @param domainAttribute that of the topology which the gangs require; else empty
+     * @param domainAttribute the attribute of the topology which the gangs require; else empty
      */
     record LaneKey(
             String partition,
@@ -243,7 +243,10 @@ final class WaiterIndex {
         return new Search(supply, null, null, nowMs).in(all);
     }
 
-    /** The same among the demands of the account that are ahead of {@code rival}; null = among all its demands. */
+    /**
+     * The first demand that the supply takes, among the demands of the account that are ahead of {@code rival}. A
+     * {@code rival} of null means all demands of the account.
+     */
     @Nullable
     Demand firstOf(Account account, @Nullable Demand rival, Supply supply, long nowMs) {
         Forest forest = byAccount.get(account);
@@ -357,7 +360,10 @@ final class WaiterIndex {
             return isWanted;
         }
 
-        /** The limits that all lanes of a subtree need. Once they have admitted one subtree, the lanes decide. */
+        /**
+         * Whether the limits that all lanes of a subtree need may have room. Once these limits have admitted one
+         * subtree, the lanes decide.
+         */
         private boolean mayLimitsAdmit(QueuePosition position, Size least) {
             if (least.limits().isEmpty() || least.limits().equals(admittedLimits)) {
                 return true;
@@ -390,7 +396,7 @@ final class WaiterIndex {
             return suitability != Supply.Suitability.NEVER;
         }
 
-        /** On the nodes that both can use. */
+        /** Compares the shares of the lane and of the best demand, on the nodes that both can use. */
         private int compareShareWithBest(Lane lane) {
             if (shares == null || best == null) {
                 return 0;
