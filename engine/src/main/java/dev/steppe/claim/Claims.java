@@ -172,7 +172,8 @@ public final class Claims {
             return kept;
         }
         Predicate<Precedence> binds = retries.narrow(Promise.binding(quotaClaims, job, position), job, quota);
-        return kept.plus(QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims));
+        return kept.plus(
+                QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims, retries.binding(job, position, quota)));
     }
 
     /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the region's limits. */

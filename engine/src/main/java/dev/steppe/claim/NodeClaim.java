@@ -59,6 +59,28 @@ public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
         return left(free, reservations, binds, endMs, true);
     }
 
+    /**
+     * Like {@link #spare}, if {@code free} already leaves out these holds. A job that waits for its retry reserves the
+     * very room that it keeps, which must not count twice.
+     */
+    public static NodeAmounts spareBeside(
+            List<RetryHolds.OfNode> holds,
+            NodeAmounts free,
+            List<Reservation> reservations,
+            Predicate<Precedence> binds,
+            long endMs) {
+        NodeAmounts once = free;
+        for (int i = 0; i < holds.size(); i++) {
+            RetryHolds.OfNode hold = holds.get(i);
+            for (Reservation own : reservations) {
+                if (own.precedence.job().equals(hold.job()) && endMs > own.startMs && binds.test(own.precedence)) {
+                    once = once.plus(hold.amounts().withoutPorts().min(own.amounts.withoutPorts()));
+                }
+            }
+        }
+        return spare(once, reservations, binds, endMs);
+    }
+
     /** Like {@link #spare}, but counts on no allocation to end: only {@code free} is available. */
     public static NodeAmounts spareWithoutEnds(
             NodeAmounts free, List<Reservation> reservations, Predicate<Precedence> binds, long endMs) {

@@ -41,12 +41,17 @@ public record QuotaClaim(String quota, Precedence precedence, Usage amounts, lon
         return runMs;
     }
 
-    /** The sum of the claims on {@code quota} that hold against a job which ends by {@code endMs}. */
-    static Usage against(Predicate<Precedence> binds, long endMs, String quota, List<QuotaClaim> claims) {
+    /** What the claims on {@code quota} that hold against a job which ends by {@code endMs} add to the holds. */
+    static Usage against(
+            Predicate<Precedence> binds,
+            long endMs,
+            String quota,
+            List<QuotaClaim> claims,
+            List<RetryHolds.OfAccount> holds) {
         Usage sum = Usage.NONE;
         for (QuotaClaim claim : claims) {
             if (claim.quota.equals(quota) && endMs > claim.startMs && binds.test(claim.precedence)) {
-                sum = sum.plus(claim.amounts);
+                sum = sum.plus(RetryHolds.beyond(holds, claim));
             }
         }
         return sum;

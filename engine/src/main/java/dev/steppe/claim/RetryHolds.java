@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A hold binds the jobs behind its position, whatever the shares say. In return, their claims do not bind the holder
  * where it keeps room, or both would wait for each other. A reservation behind a hold plans as if the retry were
- * running without a time limit.
+ * running already.
  */
 public final class RetryHolds {
     /** No job keeps room. */
@@ -26,11 +26,16 @@ public final class RetryHolds {
     private final Map<String, List<OfNode>> byNodeId; // its order has no effect
     private final List<OfAccount> ofAccounts;
 
-    /** What a job keeps of one node. */
-    public record OfNode(JobKey job, QueuePosition position, NodeAmounts amounts) {}
+    /**
+     * What a job keeps of one node.
+     *
+     * @param endMs the log time by which the retry will have given the room back, in the terms of
+     *     {@link NodeClaim.Span}
+     */
+    public record OfNode(JobKey job, QueuePosition position, NodeAmounts amounts, long endMs) {}
 
     /** What a job keeps of a quota, or of the {@linkplain QuotaClaim#LIMITS limits}. */
-    public record OfAccount(JobKey job, QueuePosition position, String quota, Usage amounts) {}
+    public record OfAccount(JobKey job, QueuePosition position, String quota, Usage amounts, long endMs) {}
 
     /** Creates the holds; neither argument may be written any more. */
     public RetryHolds(Map<String, List<OfNode>> byNodeId, List<OfAccount> ofAccounts) {
@@ -85,6 +90,36 @@ public final class RetryHolds {
             sum = hold.position.isBefore(position) && !hold.job.equals(job) ? sum.plus(hold.amounts) : sum;
         }
         return sum;
+    }
+
+    /** The holds on the node that bind a job at {@code position}. */
+    public List<OfNode> binding(JobKey job, QueuePosition position, int ordinal, StateView view) {
+        List<OfNode> holds = on(ordinal, view);
+        return holds.isEmpty()
+                ? holds
+                : holds.stream()
+                        .filter(hold -> hold.position.isBefore(position) && !hold.job.equals(job))
+                        .toList();
+    }
+
+    /** The holds on a quota, or on the limits, that bind a job at {@code position}. */
+    public List<OfAccount> binding(JobKey job, QueuePosition position, String quota) {
+        return ofAccounts.isEmpty()
+                ? ofAccounts
+                : ofAccounts.stream()
+                        .filter(hold ->
+                                hold.quota.equals(quota) && hold.position.isBefore(position) && !hold.job.equals(job))
+                        .toList();
+    }
+
+    /** What a claim adds to these holds. A job that waits for its retry claims the very room that it keeps. */
+    public static Usage beyond(List<OfAccount> holds, QuotaClaim claim) {
+        for (int i = 0; i < holds.size(); i++) {
+            if (holds.get(i).job.equals(claim.precedence().job())) {
+                return claim.amounts().beyond(holds.get(i).amounts);
+            }
+        }
+        return claim.amounts();
     }
 
     /** What a job at {@code position} must leave free of a quota, or of the limits. */

@@ -248,8 +248,7 @@ final class ClaimFilter {
         long endMs = runMs == 0 ? Long.MAX_VALUE : claims.endMs(runMs);
         NodeAmounts need = needOn(ordinal, group);
         NodeAmounts free = freeFor(need, ordinal).minus(ahead);
-        if (!NodeClaim.spare(free, claim.reservations(), bindsOn(ordinal, claim), endMs)
-                .covers(need)) {
+        if (!spare(free, ordinal, claim, endMs).covers(need)) {
             return Claim.RESERVED;
         }
         boolean isSpared = sparesReservations
@@ -330,7 +329,17 @@ final class ClaimFilter {
             return free.minus(future == null ? held : future.claimedOn(ordinal));
         }
         NodeAmounts left = free.minus(granted(claim, false)).minus(held);
-        return left.min(NodeClaim.spare(left, claim.reservations(), bindsOn(ordinal, claim), Long.MAX_VALUE));
+        return left.min(spare(left, ordinal, claim, Long.MAX_VALUE));
+    }
+
+    /** What the reservations leave of {@code free}, which leaves out the holds of retries already. */
+    private NodeAmounts spare(NodeAmounts free, int ordinal, NodeClaim claim, long endMs) {
+        return NodeClaim.spareBeside(
+                claims.retries().binding(job, position, ordinal, proposal.view()),
+                free,
+                claim.reservations(),
+                bindsOn(ordinal, claim),
+                endMs);
     }
 
     private Predicate<Precedence> bindsOn(int ordinal, NodeClaim claim) {

@@ -150,7 +150,15 @@ final class Account {
         kept = retries.onAccount(id.claimName());
         if (!kept.equals(before)) {
             onChange(true);
+            owner.onReservable(this);
         }
+    }
+
+    /** What other jobs keep of this account for their retries, as far as it binds the waiter. */
+    List<RetryHolds.OfAccount> holdsAgainst(Waiter waiter) {
+        return kept.isEmpty() || !RetryHolds.bind(waiter.row.type())
+                ? List.of()
+                : owner.retries().binding(waiter.job, waiter.position, id.claimName());
     }
 
     /** Grows with each change of its usage or its claims. */
@@ -309,8 +317,11 @@ final class Account {
             Usage all = owner.retries().against(waiter.job, waiter.position, id.claimName());
             sum = id.partOf(all, all.amounts());
         }
+        List<RetryHolds.OfAccount> holds = holdsAgainst(waiter);
         for (Reserved other : counted) {
-            sum = endMs > other.startMs() && binds.test(other.precedence()) ? sum.plus(other.claim.amounts()) : sum;
+            sum = endMs > other.startMs() && binds.test(other.precedence())
+                    ? sum.plus(RetryHolds.beyond(holds, other.claim))
+                    : sum;
         }
         return sum;
     }

@@ -64,7 +64,10 @@ final class AccountDraft {
             Part part =
                     new Part(account, need, nodes.getFirst().slots().getFirst().growthOf(account.id));
             parts.add(part);
-            accountsMs = Math.max(accountsMs, startMs(part));
+            long soonestMs = startMs(part);
+            long retriesEndMs = horizon.retriesEndMs(account, need);
+            part.notBeforeMs = soonestMs < retriesEndMs ? Math.max(part.notBeforeMs, soonestMs) : part.notBeforeMs;
+            accountsMs = Math.max(accountsMs, Math.max(soonestMs, retriesEndMs));
         }
     }
 

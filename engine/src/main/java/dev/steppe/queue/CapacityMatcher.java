@@ -287,6 +287,7 @@ final class CapacityMatcher {
             claims.keep(retries, parts.view());
             retries.ordinalsUnlike(before, parts.view()).stream().forEach(reservations::onRetryHold);
             parts.accounts().keep(retries);
+            reservations.onGrowth();
         }
     }
 

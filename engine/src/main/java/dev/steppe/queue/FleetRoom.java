@@ -164,7 +164,11 @@ final class FleetRoom {
             return 0;
         }
         RetryHolds retries = parts.claims().retries();
-        NodeAmounts granted = retries.against(waiter.job, waiter.position, kind.ordinal, parts.view());
+        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, kind.ordinal);
+        NodeAmounts granted = NodeAmounts.NONE;
+        for (int i = 0; i < holds.size(); i++) {
+            granted = granted.plus(holds.get(i).amounts());
+        }
         for (ClaimTable.Grant grant : parts.claims().grantsOn(kind.ordinal)) {
             if (grant.holdsAgainst(waiter, parts.shares() != null)) {
                 granted = granted.plus(grant.demand.shape.need().amounts().times(grant.count));
@@ -176,7 +180,8 @@ final class FleetRoom {
         }
         NodeAmounts free =
                 parts.calendar().free(kind.ordinal, null, demand.lane.reclaim().priority());
-        NodeAmounts spare = NodeClaim.spare(
+        NodeAmounts spare = NodeClaim.spareBeside(
+                holds,
                 free.minus(granted),
                 kind.reservations,
                 retries.narrow(

@@ -157,6 +157,9 @@ final class HeirSearch implements Supply {
                 && (parts.shares() == null || waiter.job.namespace().equals(room.namespace()))
                 && parts.reader().isPlain(waiter)
                 && check.plainAmountOf(job.spec(), node, view) != null
+                && parts.holdsAgainst(waiter, node.ordinal()).isEmpty()
+                && wanted.stream()
+                        .allMatch(account -> account.holdsAgainst(waiter).isEmpty())
                 && !isReservedAgainst(waiter.job, waiter.position);
     }
 

@@ -1,9 +1,7 @@
 package dev.steppe.queue;
 
-import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
-import dev.steppe.claim.RetryHolds;
 import dev.steppe.model.job.JobKey;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -137,11 +135,9 @@ final class Holders implements Iterable<Candidate> {
 
     /** The retry holds on the node have changed. Each holder of the node that a hold binds has to search again. */
     void onRetryHold(int ordinal) {
-        RetryHolds retries = parts.claims().retries();
         for (Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = holderOf(reservation);
-            if (!retries.against(holder.waiter.job, holder.waiter.position, ordinal, parts.view())
-                    .equals(NodeAmounts.NONE)) {
+            if (!parts.holdsAgainst(holder.waiter, ordinal).isEmpty()) {
                 mark(holder, Urgency.MUST_SEARCH);
             }
         }

@@ -5,6 +5,7 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -118,7 +119,7 @@ record Horizon(
     Opening opening(int ordinal, NodeAmounts need) {
         NodeOutlook outlook = outlook(ordinal);
         List<Reservation> ahead = parts.claims().aheadOf(precedence(), ordinal);
-        NodeAmounts kept = keptForRetries(ordinal);
+        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, ordinal);
         // From the latest end backwards, as long as the need fits beside those that end later.
         NodeAmounts beside = NodeAmounts.NONE;
         Opening best = null;
@@ -129,7 +130,7 @@ record Horizon(
                         need.staticPorts().isEmpty() || Collections.disjoint(beside.staticPorts(), need.staticPorts());
                 NodeAmounts all = need.plus(beside);
                 long soonestMs = hasPorts ? Math.max(afterMs, outlook.startMs(all, nowMs)) : Ending.NEVER;
-                long startMs = Math.max(soonestMs, startMsBeside(kept, all, outlook));
+                long startMs = Math.max(soonestMs, startMsBeside(holds, all, outlook));
                 if (best != null && startMs > best.startMs) {
                     break;
                 }
@@ -142,27 +143,47 @@ record Horizon(
         return Objects.requireNonNull(best);
     }
 
-    /** When {@code need} is free beside retries, whose end is unknown; 0 if no retry keeps room. */
-    private long startMsBeside(NodeAmounts kept, NodeAmounts need, NodeOutlook outlook) {
-        if (kept.equals(NodeAmounts.NONE)) {
-            return 0;
+    /** When {@code need} is free beside the retries, or after them if that is sooner; 0 if there are none. */
+    private long startMsBeside(List<RetryHolds.OfNode> holds, NodeAmounts need, NodeOutlook outlook) {
+        long endMs = 0;
+        for (int i = 0; i < holds.size(); i++) {
+            endMs = Math.max(endMs, holds.get(i).endMs());
         }
-        return Collections.disjoint(kept.staticPorts(), need.staticPorts())
-                ? Math.min(Ending.SOME_TIME, outlook.startMs(need.plus(kept), nowMs))
-                : Ending.SOME_TIME;
+        return holds.isEmpty() ? 0 : Math.min(endMs, startMsDespite(holds, need, outlook));
     }
 
-    /** What jobs ahead of the waiter keep of the node for their retries. */
-    NodeAmounts keptForRetries(int ordinal) {
-        return parts.claims().retries().against(waiter.job, waiter.position, ordinal, parts.view());
+    /** When {@code need} is free even if the retries never end. */
+    private long startMsDespite(List<RetryHolds.OfNode> holds, NodeAmounts need, NodeOutlook outlook) {
+        NodeAmounts all = need;
+        for (RetryHolds.OfNode hold : holds) {
+            if (!Collections.disjoint(hold.amounts().staticPorts(), need.staticPorts())) {
+                return Ending.NEVER;
+            }
+            all = all.plus(hold.amounts());
+        }
+        return outlook.startMs(all, nowMs);
     }
 
     /** Whether {@code need} fits on the node only after the retry of a job ahead has run. */
     boolean awaitsRetry(int ordinal, NodeAmounts need) {
-        NodeAmounts kept = keptForRetries(ordinal);
-        return !kept.equals(NodeAmounts.NONE)
-                && (!outlook(ordinal).roomAtLast().minus(kept).covers(need)
-                        || !Collections.disjoint(kept.staticPorts(), need.staticPorts()));
+        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, ordinal);
+        return !holds.isEmpty() && startMsDespite(holds, need, outlook(ordinal)) == Ending.NEVER;
+    }
+
+    /** When the retries of jobs ahead will have run, if {@code need} fits into the account only then; else 0. */
+    long retriesEndMs(Account account, Usage need) {
+        Usage staying = Usage.NONE;
+        long endMs = 0;
+        for (RetryHolds.OfAccount hold : account.holdsAgainst(waiter)) {
+            staying = staying.plus(
+                    account.id.partOf(hold.amounts(), hold.amounts().amounts()));
+            endMs = Math.max(endMs, Math.min(Ending.SOME_TIME, hold.endMs()));
+        }
+        return endMs == 0
+                        || account.budgetBeside(lasting(account.id).plus(staying))
+                                .fits(need)
+                ? 0
+                : endMs;
     }
 
     /** What stays in use of the account. The waiter's own service makes room only for placements that stop it. */

@@ -179,7 +179,8 @@ final class NodeOffering implements Supply {
             return NodeClaim.spare(usable, reservations, binds, Ending.after(nowMs, runMs));
         }
         NodeAmounts left = usable.minus(kept);
-        return left.min(NodeClaim.spare(left, reservations, binds, Ending.after(nowMs, runMs)));
+        return left.min(NodeClaim.spareBeside(
+                parts.holdsAgainst(waiter, ordinal), left, reservations, binds, Ending.after(nowMs, runMs)));
     }
 
     @Override

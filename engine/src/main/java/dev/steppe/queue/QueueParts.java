@@ -1,6 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.RetryHolds;
 import dev.steppe.state.StateView;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,5 +18,12 @@ record QueueParts(
         @Nullable Shares shares) {
     StateView view() {
         return calendar.view();
+    }
+
+    /** What other jobs keep of the node for their retries, as far as it binds the waiter. */
+    List<RetryHolds.OfNode> holdsAgainst(Waiter waiter, int ordinal) {
+        return RetryHolds.bind(waiter.row.type())
+                ? claims.retries().binding(waiter.job, waiter.position, ordinal, view())
+                : List.of();
     }
 }

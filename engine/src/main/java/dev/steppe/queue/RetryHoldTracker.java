@@ -306,25 +306,38 @@ final class RetryHoldTracker {
                         && !QueueSettings.WEIGHTS.keys(view).isEmpty()
                 ? QueuePosition.lastOf(version.spec().priority())
                 : next == null ? QueuePosition.of(version) : QueuePosition.of(next, version);
+        long endMs = endMsOf(version.spec(), next, kept);
         job.ofNodes = new HashMap<>();
         Usage usage = Usage.NONE;
         NamedAmounts limits = NamedAmounts.NONE;
         for (Gap gap : kept) {
             RetryHolds.OfNode before = job.ofNodes.get(gap.nodeId);
             NodeAmounts sum = before == null ? gap.amounts : gap.amounts.plus(before.amounts());
-            job.ofNodes.put(gap.nodeId, new RetryHolds.OfNode(version.key(), position, sum));
+            job.ofNodes.put(gap.nodeId, new RetryHolds.OfNode(version.key(), position, sum, endMs));
             usage = usage.plus(gap.usage);
             limits = limits.plus(gap.limits);
         }
         job.ofAccounts = new ArrayList<>(0);
         String quota = view.quotaOf(version.key().namespace());
         if (quota != null && !kept.isEmpty()) {
-            job.ofAccounts.add(new RetryHolds.OfAccount(version.key(), position, quota, usage));
+            job.ofAccounts.add(new RetryHolds.OfAccount(version.key(), position, quota, usage, endMs));
         }
         if (!limits.isEmpty()) {
-            job.ofAccounts.add(
-                    new RetryHolds.OfAccount(version.key(), position, QuotaClaim.LIMITS, Usage.NONE.with(limits)));
+            job.ofAccounts.add(new RetryHolds.OfAccount(
+                    version.key(), position, QuotaClaim.LIMITS, Usage.NONE.with(limits), endMs));
         }
+    }
+
+    /**
+     * When the retry will have run; see {@link Ending#endMs}. Nothing may count on a job that lacks further room, since
+     * a reservation that did could keep that very room from it.
+     */
+    private static long endMsOf(Job job, @Nullable Evaluation next, List<Gap> kept) {
+        if (!job.type().runsToCompletion() || (next != null && next.status() == Evaluation.Status.BLOCKED)) {
+            return Ending.NEVER;
+        }
+        long endedMs = kept.stream().mapToLong(Gap::endedMs).max().orElse(0);
+        return Ending.after(Math.max(endedMs, next == null ? 0 : next.waitUntilMs()), QuotaClaim.runMsOf(job));
     }
 
     /** The blocked evaluation, else the one that is due first; null if there is none, or the job's gate is closed. */

@@ -756,6 +756,20 @@ final class BacklogTest {
     }
 
     @Test
+    void noJobInheritsTheRoomOfARetryFromAJobThatHasPassedIt() {
+        startWorker(1);
+        manual.submit(batch("flaky", 1, 1), batch("next", 1, 1));
+        endAll();
+
+        manual.submit(batch("urgent", 1, 1).withPriority(90));
+        endAll();
+        manual.pass(5_000);
+        endAll();
+
+        assertEquals(List.of("flaky.g[0]", "urgent.g[0]", "flaky.g[0]", "next.g[0]"), ran);
+    }
+
+    @Test
     void tasksGetTheDefaultTimeLimit() {
         manual.must(manual.engine.setTimeLimits(TimeLimitPolicy.ofMillis(60_000, 0)));
         now(tasks().submit(ECHO, "alone"));

@@ -284,6 +284,119 @@ final class RetryHoldTest {
     }
 
     @Test
+    void aShortRetryDoesNotSendAReservationToANodeThatIsFreeLater() {
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 1, DELAY_MS).withMaxRunDuration(Duration.ofHours(1)))
+                .withPriority(60));
+        region.register(Node.of(
+                "b", "dc1", region.engine.view().node("a").orElseThrow().node().capacity()));
+        region.submit(Job.batch("long", group(1, 4, DELAY_MS).withMaxRunDuration(Duration.ofDays(1))));
+        region.submit(
+                ManualEngine.batch("wide", 1, kind.needing(4)),
+                small("sweep", 9).withPriority(40));
+
+        failOne();
+
+        assertLive(0, 0);
+    }
+
+    @Test
+    void noJobReservesANodeThatTheRetryOfAServiceWillKeepFromIt() {
+        kind.provide(region, "a");
+        region.submit(
+                Job.of("train", group(1, 1, MINUTE_MS).withUpdate(Update.NONE)).withPriority(60));
+        failOne();
+
+        region.submit(ManualEngine.batch("wide", 1, kind.needing(4)));
+        region.submit(small("sweep", 9).withPriority(40));
+
+        assertLive(0, 3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CPU", "QUOTA", "LIMIT"})
+    void theRoomThatAGangKeepsAndReservesCountsOnce(Scarce scarce) {
+        kind = scarce;
+        kind.provide(region, "a");
+        Node own = region.engine.view().node("a").orElseThrow().node();
+        Node other = Node.of("b", "dc1", own.capacity());
+        region.register(other);
+        region.submit(Job.batch("train", group(2, 1, DELAY_MS))
+                .withAllAtOnce(true)
+                .withMemberLoss(MemberLoss.RESTART)
+                .withConstraints(List.of(new Constraint("", "distinct_hosts", "true"))));
+        region.register(Node.of("c", "dc1", own.capacity()));
+        Task whole = Task.of("t", "exec", own.capacity().cpuMhz(), 100);
+        region.submit(on("c", ManualEngine.batch("first", 1, whole)).named(new JobKey("other", "first"), "first"));
+        region.must(region.engine.down("b"));
+        endStopped();
+        region.pass(MINUTE_MS);
+
+        region.submit(on("a", small("sweep", 9)));
+
+        assertLive(0, scarce == Scarce.CPU ? 3 : 2);
+    }
+
+    private static Job on(String nodeId, Job job) {
+        return job.withConstraints(List.of(new Constraint("${node.unique.id}", "=", nodeId)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"QUOTA", "LIMIT"})
+    void aJobWhoseAccountIsKeptHoldsNoNode(Scarce scarce) {
+        kind = scarce;
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
+        region.must(region.engine.setReservation(new ReservationConfig(0, true)));
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 4, MINUTE_MS)));
+        region.submit(small("sweep", 1));
+
+        failOne();
+
+        assertEquals(
+                List.of(),
+                region.engine
+                        .queue()
+                        .of(JobKey.of("sweep"))
+                        .orElseThrow()
+                        .reserved()
+                        .nodeIds());
+    }
+
+    @Test
+    void aGangWithASmallerShareDoesNotReserveWhatAGangWithAHoldLacks() {
+        region.must(region.engine.setWeight("other", 100));
+        kind.provide(region, "a", "b");
+        region.submit(gang(MemberLoss.RESTART, DELAY_MS));
+        region.register(Node.of(
+                "c", "dc1", region.engine.view().node("a").orElseThrow().node().capacity()));
+        region.submit(ManualEngine.batch("first", 1, kind.needing(2)));
+        region.pass(60 * MINUTE_MS);
+        region.submit(gang(MemberLoss.RESTART, DELAY_MS).named(new JobKey("other", "rival"), "rival"));
+        region.must(region.engine.down("b"));
+        endStopped();
+        region.pass(MINUTE_MS);
+
+        region.complete("first");
+
+        assertLive(2, 0);
+    }
+
+    @Test
+    void anAllAtOnceSystemJobIsWokenForTheRoomOfAHold() {
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 4, MINUTE_MS)));
+        region.submit(Job.of("agent", TaskGroup.of("g", 1, kind.needing(1)))
+                .withType(JobType.SYSTEM)
+                .withAllAtOnce(true));
+
+        failOne();
+
+        assertEquals(1, region.live("agent").size());
+    }
+
+    @Test
     void aJobThatReplacesLostWorkLeavesAReservedNodeThatGoesDown() {
         region.register(ManualEngine.node("a"));
         Task whole = Task.of("t", "exec", ManualEngine.node("a").capacity().cpuMhz(), 100);
