@@ -7,7 +7,7 @@
 
   <groupId>dev.steppe</groupId>
   <artifactId>steppe</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
 
   <name>Steppe</name>

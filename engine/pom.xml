@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.steppe</groupId>
     <artifactId>steppe</artifactId>
-    <version>1.1.0</version>
+    <version>1.2.0</version>
   </parent>
 
   <artifactId>engine</artifactId>

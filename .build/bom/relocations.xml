@@ -42,6 +42,9 @@
     <antcall target="relocate-unless-installed">
       <param name="former" value="1.0.0"/>
     </antcall>
+    <antcall target="relocate-unless-installed">
+      <param name="former" value="1.1.0"/>
+    </antcall>
   </target>
 
   <!-- Unlike a snapshot, a release that is installed is never replaced. -->

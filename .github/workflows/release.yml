@@ -7,7 +7,7 @@ jobs:
     uses: ./.github/workflows/test.yml
   release:
     needs: test
-    runs-on: ubuntu-22.04 # The packages run on systems that are no older than this one.
+    runs-on: ubuntu-24.04 # A fixed image, since another version of tar or dpkg may pack other bytes.
     timeout-minutes: 45
     permissions: { contents: write }
     steps:

@@ -4,7 +4,7 @@
   <artifactId>gated-scorer</artifactId>
   <version>1</version>
   <properties>
-    <steppe.version>1.1.0</steppe.version>
+    <steppe.version>1.2.0</steppe.version>
     <jmh.version>1.37</jmh.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

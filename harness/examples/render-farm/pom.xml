@@ -11,7 +11,7 @@
     <dependency>
       <groupId>dev.steppe</groupId>
       <artifactId>engine</artifactId>
-      <version>1.1.0</version>
+      <version>1.2.0</version>
     </dependency>
   </dependencies>
   <build>
