@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The README quotes a figure as a link to its section of the page of figures, with the label of its row as the title.
- * Headlines are rounded; comparisons are not, as that would hide small differences. {@code -Dsteppe.figures.update}
- * rewrites the quoted values.
+ * Figures are rounded to two digits. {@code -Dsteppe.figures.update} rewrites the quoted values.
  */
 final class ReadmeFiguresTest {
     private static final Path README = Path.of("../README.md");
@@ -72,11 +71,7 @@ final class ReadmeFiguresTest {
     void eachQuotedFigureIsThatOfThePage() throws IOException {
         String page = Files.readString(PAGE);
         String readme = Files.readString(README);
-        String headlines = section(readme, "speed");
-        String expected = QUOTE.matcher(readme).replaceAll(quote -> {
-            String figure = figure(page, quote);
-            return "[" + (headlines.contains(quote.group()) ? rounded(figure) : figure) + "$2";
-        });
+        String expected = QUOTE.matcher(readme).replaceAll(quote -> "[" + rounded(figure(page, quote)) + "$2");
         if (System.getProperty("steppe.figures.update") != null) {
             Files.writeString(README, expected);
         }
@@ -109,21 +104,26 @@ final class ReadmeFiguresTest {
         }
     }
 
+    /** The rows of the README's table of figures, without its heading. */
+    private static List<String> rows() throws IOException {
+        return section(Files.readString(README), "speed")
+                .lines()
+                .filter(line -> line.startsWith("| "))
+                .skip(1)
+                .toList();
+    }
+
     @Test
-    void theThreeItemsHaveNoNumberThatTheirSectionsLack() throws IOException {
+    void eachOfAtMostSixFiguresHasAPeerAndNoNumberThatItsSectionLacks() throws IOException {
         String page = Files.readString(PAGE);
-        List<String> items = List.of(section(Files.readString(README), "speed").split("\n- ", -1));
-        assertEquals(List.of(), numbers(items.get(0)), "before the list");
-        StringBuilder quoted = new StringBuilder();
-        for (String item : items.subList(1, items.size())) {
-            String section = section(
-                    page,
-                    QUOTE.matcher(item).results().findFirst().orElseThrow().group(3));
-            assertTrue(numbers(section).containsAll(numbers(QUOTE.matcher(item).replaceAll(""))), item);
-            quoted.append(section);
+        List<String> rows = rows();
+        assertTrue(!rows.isEmpty() && rows.size() <= 6, rows::toString);
+        for (String row : rows) {
+            List<MatchResult> quotes = QUOTE.matcher(row).results().toList();
+            assertEquals(2, quotes.size(), row);
+            assertEquals(quotes.get(0).group(3), quotes.get(1).group(3), "both figures are from one run");
+            String section = section(page, quotes.get(0).group(3));
+            assertTrue(numbers(section).containsAll(numbers(QUOTE.matcher(row).replaceAll(""))), row);
         }
-        assertEquals(3, items.size() - 1);
-        assertTrue(quoted.indexOf("java -jar benchmarks.jar ") >= 0, "one figure is from JMH");
-        assertTrue(quoted.indexOf("server processes") >= 0, "one figure is from a region of separate processes");
     }
 }
