@@ -108,6 +108,9 @@ final class MoveChecker {
                         new Request(move.toNodeId(), queue.outages().contains(move.id()), false, false, nowMs));
                 failed.remove(move.id());
             }
+            // A new request ends the earlier one. It deletes the rows of its moves, except those whose allocations were
+            // collected, which the journal therefore does not show.
+            failed.removeIf(id -> entry.after().allocation(id) == null);
             findings.metIf(queue.roomFor() != null, EngineMark.MOVES_MAKE_ROOM);
         } else if (entry.command() instanceof Command.ChangeMoves change
                 && change.operation() == Command.ChangeMoves.Step.FORCE) {
