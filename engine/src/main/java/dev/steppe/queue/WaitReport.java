@@ -149,12 +149,18 @@ public final class WaitReport {
 
     private static void addNodes(Job job, List<GroupFailure> failures, StateView view, List<Wait> waits) {
         failures.stream()
-                .filter(failure -> failure.quotaShortage() == null)
+                .filter(failure -> failure.quotaShortage() == null && !lacksOnlyAccounts(failure))
                 .forEach(failure -> addNodes(failure, waits));
         Topology topology = Domains.topologyOf(job, view);
         if (topology.isRequired() && failures.stream().anyMatch(failure -> failure.nodesExhausted() > 0)) {
             waits.add(WaitKind.DOMAIN.of(topology.attribute()));
         }
+    }
+
+    /** Whether some node has room, so that the full nodes are not what the job waits for. */
+    private static boolean lacksOnlyAccounts(GroupFailure failure) {
+        return failure.nodesFiltered() + failure.nodesExhausted() < failure.nodesEvaluated()
+                && !lackedAccounts(failure).isEmpty();
     }
 
     private static void addNodes(GroupFailure failure, List<Wait> waits) {

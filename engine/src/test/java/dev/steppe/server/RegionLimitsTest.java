@@ -101,6 +101,17 @@ final class RegionLimitsTest {
     }
 
     @Test
+    void blamesNoFullNodeWhileAnotherNodeHasRoom() {
+        Task wholeNode = Task.of("run", "exec", 8_000, 100).withLimit("nuke", 3);
+        manual.submit(batch("first", 1, wholeNode), batch("second", 1, holding(1)));
+
+        assertEquals(List.of("limit nuke"), manual.waitsFor("second"));
+
+        manual.submit(batch("filler", 1, Task.of("run", "exec", 8_000, 100)), batch("third", 1, holding(1)));
+        assertEquals(List.of("cpu", "limit nuke"), manual.waitsFor("third"));
+    }
+
+    @Test
     void startsAGangOnlyWhenTheLimitHasRoomForAllMembers() {
         Job gang = batch("gang", 3, holding(1)).withAllAtOnce(true);
         manual.submit(batch("first", 1, holding(1)), gang);
