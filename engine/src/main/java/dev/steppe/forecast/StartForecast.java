@@ -128,10 +128,17 @@ public final class StartForecast {
                     starts.put(job, reason);
                 }
                 // A job without a start may still reserve, or take room for a part of its allocations.
-                if (reason == null || !fitsNever(reason.reason().orElseThrow())) {
+                if (reason == null || !fitsNever(reason.reason().orElseThrow()) || mayKeepRoom(job)) {
                     playing.add(job);
                 }
             }
+        }
+
+        /** A job that has lost a node may fit no longer, and still keep its reservation or the room of a retry. */
+        private boolean mayKeepRoom(JobKey job) {
+            QueueView leaders = basis.leaders();
+            return view.allocationCountOf(job) > 0
+                    || (leaders != null && leaders.schedule().hasBookingOf(job));
         }
 
         private static boolean fitsNever(Reason reason) {

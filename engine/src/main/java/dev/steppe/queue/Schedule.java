@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.job.JobKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ public final class Schedule {
             renewalMs = Math.min(renewalMs, booking.times().renewalMs());
         }
         return renewalMs;
+    }
+
+    /** Whether the job reserves. */
+    public boolean hasBookingOf(JobKey job) {
+        return bookings.stream().anyMatch(booking -> booking.precedence().job().equals(job));
     }
 
     /** A copy with the past use by which the schedule was ordered. */

@@ -442,6 +442,35 @@ final class RetryHoldTest {
     }
 
     @Test
+    void aJobIsExpectedAfterTheHoldOfAGangThatFitsNoLonger() {
+        runBeforeSweep(gang(MemberLoss.RESTART, DELAY_MS));
+        region.must(region.engine.down("a"));
+        endStopped();
+        region.pass(MINUTE_MS);
+
+        assertEquals(9, minutesUntilExpectedStartOf("sweep"));
+    }
+
+    @Test
+    void aJobIsExpectedAfterTheReservationOfAGangWhoseNodeIsAway() {
+        kind.provide(region, "a", "b");
+        region.submit(Job.batch("first", group(1, 1, DELAY_MS).withMaxRunDuration(Duration.ofHours(2))));
+        region.submit(gang(MemberLoss.RESTART, DELAY_MS).withPriority(55));
+        region.submit(small("sweep", 1));
+        region.pass(20 * MINUTE_MS);
+        region.must(region.engine.down(region.nodesOf("first").contains("a") ? "b" : "a"));
+        region.pass(MINUTE_MS);
+
+        assertEquals(4, minutesUntilExpectedStartOf("sweep"));
+    }
+
+    private long minutesUntilExpectedStartOf(String job) {
+        var start = region.engine.queue().of(JobKey.of(job)).orElseThrow().expectedStart();
+        Duration wait = Duration.between(region.now(), start.time().orElseThrow());
+        return Math.round(wait.toMillis() / (double) MINUTE_MS);
+    }
+
+    @Test
     void aGangGetsItsNodeBackThatWasDownForAMinute() {
         runBeforeSweep(gang(MemberLoss.RESTART, DELAY_MS));
         Node lost = region.engine.view().node("a").orElseThrow().node();
