@@ -197,17 +197,6 @@ final class TaskRuns {
         parts.offload(parts.machine().workersOf(driverName), work, then);
     }
 
-    /** Lets a worker kill a run. */
-    void killLater(RunningTask run) {
-        parts.machine().workersOf(driverName).execute(() -> {
-            try {
-                run.kill();
-            } catch (DriverFault e) {
-                LOG.log(Level.WARNING, run.handle() + " could not be killed", e);
-            }
-        });
-    }
-
     /** Lets a worker {@link #remove} all runs. */
     void removeLater() {
         int lastNumber = Math.max(count, inherited);

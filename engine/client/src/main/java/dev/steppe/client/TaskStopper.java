@@ -3,7 +3,10 @@ package dev.steppe.client;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.machine.EventLoop;
 import dev.steppe.text.DurationText;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,12 +14,15 @@ import org.jspecify.annotations.Nullable;
  * by the client's thread.
  */
 final class TaskStopper {
+    private static final System.Logger LOG = System.getLogger(TaskStopper.class.getName());
     private static final String DEFAULT_SIGNAL = "SIGTERM";
     private static final long KILL_AGAIN_MS = 10_000;
 
     private final ClientParts parts;
     private final TaskRunner task;
     private final TaskRuns runs;
+    /** The runs whose driver has not returned from a kill. */
+    private final Set<RunningTask> beingKilled = new HashSet<>();
     /** The run that is being stopped. */
     private @Nullable RunningTask stopped;
 
@@ -94,10 +100,26 @@ final class TaskStopper {
         isDelayed = false;
     }
 
-    /** Kills the run until it has ended: its driver may be out of reach for a while. */
+    /**
+     * Kills the run until it has ended: its driver may be out of reach for a while. A kill is not repeated before the
+     * driver has returned, since further requests would only slow down a container engine that is overloaded.
+     */
     private void kill(RunningTask run) {
         schedule(KILL_AGAIN_MS, () -> kill(run));
-        runs.killLater(run);
+        if (!beingKilled.add(run)) {
+            return;
+        }
+        runs.call(
+                () -> {
+                    run.kill();
+                    return "";
+                },
+                (done, fault) -> {
+                    beingKilled.remove(run);
+                    if (fault != null) {
+                        LOG.log(Level.WARNING, run.handle() + " could not be killed", fault);
+                    }
+                });
     }
 
     private void schedule(long delayMs, Runnable action) {

@@ -48,6 +48,9 @@ final class SteppedMachine implements ClientMachine {
     private long nowNs = TimeUnit.DAYS.toNanos(1);
     private long timerCount;
     private int bootCount;
+    private long workerDelayMs;
+    private int killCount;
+    private int failingKillCount;
 
     long nowNs() {
         return nowNs;
@@ -66,6 +69,20 @@ final class SteppedMachine implements ClientMachine {
 
     int startCount() {
         return startedRuns.size();
+    }
+
+    /** From now on, each call of a worker takes this long. */
+    void delayWorkers(long delayMs) {
+        workerDelayMs = delayMs;
+    }
+
+    /** Lets the first {@code count} kills fail. */
+    void failKills(int count) {
+        failingKillCount = count;
+    }
+
+    int killCount() {
+        return killCount;
     }
 
     void endLatestRun(TaskExit exit) {
@@ -88,7 +105,7 @@ final class SteppedMachine implements ClientMachine {
 
     @Override
     public Executor workers() {
-        return loop;
+        return work -> loop.after(workerDelayMs, work);
     }
 
     @Override
@@ -267,7 +284,10 @@ final class SteppedMachine implements ClientMachine {
         }
 
         @Override
-        public void kill() {
+        public void kill() throws DriverFault {
+            if (++killCount <= failingKillCount) {
+                throw DriverFault.passing("the driver is out of reach");
+            }
             exit.complete(KILLED);
         }
 
