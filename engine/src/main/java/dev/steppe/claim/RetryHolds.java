@@ -32,10 +32,18 @@ public final class RetryHolds {
      * @param endMs the log time by which the retry will have given the room back, in the terms of
      *     {@link NodeClaim.Span}
      */
-    public record OfNode(JobKey job, QueuePosition position, NodeAmounts amounts, long endMs) {}
+    public record OfNode(JobKey job, QueuePosition position, NodeAmounts amounts, long endMs) {
+        private boolean binds(@Nullable JobKey other, QueuePosition otherPosition) {
+            return position.isBefore(otherPosition) && !job.equals(other);
+        }
+    }
 
     /** What a job keeps of a quota, or of the {@linkplain QuotaClaim#LIMITS limits}. */
-    public record OfAccount(JobKey job, QueuePosition position, String quota, Usage amounts, long endMs) {}
+    public record OfAccount(JobKey job, QueuePosition position, String quota, Usage amounts, long endMs) {
+        private boolean binds(JobKey other, QueuePosition otherPosition, String otherQuota) {
+            return quota.equals(otherQuota) && position.isBefore(otherPosition) && !job.equals(other);
+        }
+    }
 
     /** Creates the holds; neither argument may be written any more. */
     public RetryHolds(Map<String, List<OfNode>> byNodeId, List<OfAccount> ofAccounts) {
@@ -87,7 +95,7 @@ public final class RetryHolds {
         NodeAmounts sum = NodeAmounts.NONE;
         for (int i = 0; i < holds.size(); i++) {
             OfNode hold = holds.get(i);
-            sum = hold.position.isBefore(position) && !hold.job.equals(job) ? sum.plus(hold.amounts) : sum;
+            sum = hold.binds(job, position) ? sum.plus(hold.amounts) : sum;
         }
         return sum;
     }
@@ -97,9 +105,7 @@ public final class RetryHolds {
         List<OfNode> holds = on(ordinal, view);
         return holds.isEmpty()
                 ? holds
-                : holds.stream()
-                        .filter(hold -> hold.position.isBefore(position) && !hold.job.equals(job))
-                        .toList();
+                : holds.stream().filter(hold -> hold.binds(job, position)).toList();
     }
 
     /** The holds on a quota, or on the limits, that bind a job at {@code position}. */
@@ -107,8 +113,7 @@ public final class RetryHolds {
         return ofAccounts.isEmpty()
                 ? ofAccounts
                 : ofAccounts.stream()
-                        .filter(hold ->
-                                hold.quota.equals(quota) && hold.position.isBefore(position) && !hold.job.equals(job))
+                        .filter(hold -> hold.binds(job, position, quota))
                         .toList();
     }
 
@@ -127,7 +132,7 @@ public final class RetryHolds {
         Usage sum = Usage.NONE;
         for (int i = 0; i < ofAccounts.size(); i++) {
             OfAccount hold = ofAccounts.get(i);
-            if (hold.quota.equals(quota) && hold.position.isBefore(position) && !hold.job.equals(job)) {
+            if (hold.binds(job, position, quota)) {
                 sum = sum.plus(hold.amounts);
             }
         }

@@ -119,6 +119,9 @@ public final class StartForecast {
 
         void admit(List<JobKey> jobs) {
             NoStartReasons reasons = new NoStartReasons(view, basis.planner().checks());
+            QueueView leaders = basis.leaders();
+            Set<JobKey> holders =
+                    leaders == null ? Set.of() : leaders.schedule().holders();
             for (int i = 0; i < Math.min(jobs.size(), READ_MAX) && playing.size() < JOBS_MAX; i++) {
                 JobKey job = jobs.get(i);
                 ExpectedStart reason = reasons.despiteTimeLimits(job);
@@ -128,17 +131,15 @@ public final class StartForecast {
                     starts.put(job, reason);
                 }
                 // A job without a start may still reserve, or take room for a part of its allocations.
-                if (reason == null || !fitsNever(reason.reason().orElseThrow()) || mayKeepRoom(job)) {
+                if (reason == null || !fitsNever(reason.reason().orElseThrow()) || mayKeepRoom(job, holders)) {
                     playing.add(job);
                 }
             }
         }
 
         /** A job that has lost a node may fit no longer, and still keep its reservation or the room of a retry. */
-        private boolean mayKeepRoom(JobKey job) {
-            QueueView leaders = basis.leaders();
-            return view.allocationCountOf(job) > 0
-                    || (leaders != null && leaders.schedule().hasBookingOf(job));
+        private boolean mayKeepRoom(JobKey job, Set<JobKey> holders) {
+            return view.allocationCountOf(job) > 0 || holders.contains(job);
         }
 
         private static boolean fitsNever(Reason reason) {

@@ -2,6 +2,8 @@ package dev.steppe.queue;
 
 import dev.steppe.model.job.JobKey;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +49,9 @@ public final class Schedule {
         return renewalMs;
     }
 
-    /** Whether the job reserves. */
-    public boolean hasBookingOf(JobKey job) {
-        return bookings.stream().anyMatch(booking -> booking.precedence().job().equals(job));
+    /** The jobs that reserve; a new set, for look-ups only. */
+    public Set<JobKey> holders() {
+        return bookings.stream().map(booking -> booking.precedence().job()).collect(Collectors.toSet());
     }
 
     /** A copy with the past use by which the schedule was ordered. */

@@ -127,7 +127,7 @@ public record Authority(String region, String source) {
     /**
      * The writes that delete a token in this region. A global token is revoked, even if it is no copy yet: it never
      * comes back, and the authoritative region deletes it too, unless {@code revokerId} is no management token there.
-     * Of two concurrent revocations the second conflicts, so that it cannot replace the revoker of the first.
+     * The second of two concurrent revocations conflicts, so that it cannot replace the revoker of the first.
      *
      * @param revokerId the accessor of the token that requests the deletion; empty for an embedder with all rights
      */
