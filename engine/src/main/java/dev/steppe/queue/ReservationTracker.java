@@ -30,6 +30,8 @@ final class ReservationTracker {
     /** So many jobs become due in one duty cycle, the oldest first. */
     private static final int DUE_MAX = 1_024;
 
+    private static final int BELOW_ALL_PRIORITIES = 0;
+
     private final QueueSettings settings;
     private final QueueParts parts;
     private final Rivals rivals;
@@ -40,6 +42,10 @@ final class ReservationTracker {
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only
     private final TreeSet<Candidate> notYetDue = new TreeSet<>(
             Comparator.comparingLong((Candidate candidate) -> candidate.dueMs).thenComparing(Candidate.BY_POSITION));
+    /** The all-at-once candidates, by the start of their wait. */
+    private final TreeSet<Candidate> gangs =
+            new TreeSet<>(Comparator.comparingLong((Candidate candidate) -> candidate.waiter.sinceMs)
+                    .thenComparingLong(candidate -> candidate.waiter.evalId));
     /** The bookings of the earlier queue, until their jobs are read; look-up only. */
     private final Map<JobKey, Booking> earlier = new HashMap<>();
     /** Whether the earlier queue had the same view, and so the same settings and shares. */
@@ -110,6 +116,9 @@ final class ReservationTracker {
         long dueMs = hasWait ? waiter.sinceMs + (waiter.resumes ? 0 : config.afterMs()) : Long.MAX_VALUE;
         Candidate candidate = new Candidate(waiter, contenders.groupOf(waiter), dueMs, rivals.hasShares());
         candidates.put(waiter.job, candidate);
+        if (waiter.isAllAtOnce()) {
+            gangs.add(candidate);
+        }
         if (rivals.add(candidate.namespace())) {
             contenders.unsettleAll();
         }
@@ -154,6 +163,7 @@ final class ReservationTracker {
         contenders.remove(candidate);
         holders.remove(candidate);
         notYetDue.remove(candidate);
+        gangs.remove(candidate);
         if (rivals.remove(candidate.namespace())) {
             contenders.unsettleAll();
         }
@@ -172,6 +182,20 @@ final class ReservationTracker {
             budget.beginAnew();
             contenders.unsettleAll();
             holders.onLowerPriority();
+        }
+    }
+
+    /**
+     * A node is away in the next view. A gang that has had no job to keep off has no booking yet, and would find none
+     * without that node. So the waiters now reserve as if the lowest priority had come, and a gang that has waited for
+     * long {@linkplain ReservationPlanner#NODE_WAIT_MS keeps its nodes} against a job that comes during the outage.
+     */
+    void beforeOutage(long nowMs) {
+        if (planner.lowestPriority > BELOW_ALL_PRIORITIES
+                && !gangs.isEmpty()
+                && nowMs - gangs.first().waiter.sinceMs >= BookingDraft.LONG_WAIT_MS) {
+            notePriority(BELOW_ALL_PRIORITIES);
+            settle(nowMs);
         }
     }
 

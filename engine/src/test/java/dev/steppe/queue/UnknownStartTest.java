@@ -2,12 +2,14 @@ package dev.steppe.queue;
 
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.gang;
+import static dev.steppe.queue.QueueWorld.in;
 import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
 import static dev.steppe.queue.QueueWorld.seated;
 import static dev.steppe.queue.QueueWorld.withGpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.condition.Constraint;
@@ -244,6 +246,30 @@ final class UnknownStartTest {
         pass(awayMinutes);
 
         assertEquals(isGivenUp ? 1 : 0, world.live("small").size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"priority, 60, 4, false", "share, 60, 4, false", "priority, 60, 6, true", "priority, 5, 4, true"})
+    void aGangKeepsItsNodesIfItsFirstRivalComesWhileOneIsAway(
+            String rank, long waitMinutes, long awayMinutes, boolean isGivenUp) {
+        world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));
+        world.register(3, 1);
+        if (rank.equals("share")) {
+            world.write(QueueSettings.WEIGHTS.put("b", 1, Command.ANY_INDEX));
+        }
+        world.run(in("b", on("n0", batch("endless", 1, 1))));
+        world.run(gang(batch("wide", 3, 1)));
+        pass(waitMinutes);
+
+        world.status(NodeStatus.DOWN, "n2");
+        world.settle();
+        world.run(
+                rank.equals("share")
+                        ? in("b", batch("small", 1, 1))
+                        : batch("small", 1, 1).withPriority(10));
+        pass(awayMinutes);
+
+        assertEquals(isGivenUp, world.running().contains("small"));
     }
 
     @Test
