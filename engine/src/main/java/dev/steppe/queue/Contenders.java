@@ -40,6 +40,11 @@ final class Contenders implements SchedulePass.Listener {
     private final Map<Account, Set<Competitors>> behindAccounts = new HashMap<>(); // look-up only
 
     private boolean areAllUnsettled;
+    /**
+     * The choices that are left of the last round of all competitors. The next round waits for them, or beginning
+     * rounds could use up all credit.
+     */
+    private int roundLeft;
 
     Contenders(QueueParts parts, Rivals rivals, PlanningBudget budget) {
         this.parts = parts;
@@ -142,9 +147,10 @@ final class Contenders implements SchedulePass.Listener {
 
     /** Makes the choices that are due, as far as the budget goes. Returns whether it has made any. */
     boolean choose(Holders holders, int lowestPriority) {
-        if (areAllUnsettled && budget.allowsMore()) {
+        if (areAllUnsettled && (roundLeft == 0 || unsettled.isEmpty()) && budget.allowsMore()) {
             areAllUnsettled = false;
             unsettled.addAll(groups.values());
+            roundLeft = unsettled.size();
             budget.spend(2L * groups.size());
         }
         if (!postponed.isEmpty() && budget.allows(Extra.WIDE_CHOICE)) {
@@ -156,6 +162,7 @@ final class Contenders implements SchedulePass.Listener {
         while (!unsettled.isEmpty() && budget.allowsMore() && (!hasChosen || budget.hasHalfOfCycle())) {
             Competitors group = unsettled.iterator().next();
             unsettled.remove(group);
+            roundLeft = Math.max(0, roundLeft - 1);
             boolean isWide = group.lines().size() > WIDE_LINES;
             if (isWide && group.hasNodeHolder() && !budget.allows(Extra.WIDE_CHOICE)) {
                 postponed.add(group);

@@ -55,6 +55,12 @@ final class ReservationTracker {
     /** How many holders the budget lets hold nodes. */
     private int placeCount;
 
+    /**
+     * Whether the budget has paid for a choice since the last search. Choices and searches take turns, since the
+     * choices of many competitors may use up all credit for as long as allocations keep ending.
+     */
+    private boolean isTurnOfSearch;
+
     private boolean mustReorder;
     private boolean hasMoreDue;
 
@@ -303,9 +309,13 @@ final class ReservationTracker {
 
         // A search may show that a holder takes no place, or that it does, which calls for another choice.
         do {
-            contenders.choose(holders, planner.lowestPriority);
+            if (!(isTurnOfSearch && rest.hasOpenSearch())) {
+                isTurnOfSearch |= contenders.choose(holders, planner.lowestPriority);
+            }
             if (isPassDue(nowMs)) {
-                rest = new SchedulePass(holders, planner, contenders, placeCount).run(nowMs);
+                SchedulePass pass = new SchedulePass(holders, planner, contenders, placeCount);
+                rest = pass.run(nowMs);
+                isTurnOfSearch &= !pass.hasSearched();
             }
         } while (budget.allowsMore() && (contenders.hasBacklog() || isPassDue(nowMs) || contenders.retry()));
     }

@@ -46,6 +46,7 @@ final class SchedulePass {
     private final int placeCount;
     private boolean hasOpenSearch;
     private boolean hasOpenGain;
+    private boolean hasSearched;
     private long deadlineMs;
     private long renewalMs;
 
@@ -129,6 +130,11 @@ final class SchedulePass {
         }
         changes.clear();
         return new Rest(hasOpenSearch, hasOpenGain, deadlineMs, renewalMs);
+    }
+
+    /** Whether the budget has paid for any search in {@link #run}. */
+    boolean hasSearched() {
+        return hasSearched;
     }
 
     /** Returns a holder that needs a turn before it searches; the walk then begins again in the new order. */
@@ -274,6 +280,7 @@ final class SchedulePass {
         Booking before = holder.booking;
         long unitsBefore = budget.spentUnits();
         Booking next = planner.search(holder, ahead.withUnknownStart, nowMs);
+        hasSearched = true;
         if (holder.urgency == Urgency.MAY_GAIN) {
             budget.charge(Extra.GAIN, budget.spentUnits() - unitsBefore);
         }

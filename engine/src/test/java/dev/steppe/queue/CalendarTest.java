@@ -490,6 +490,23 @@ final class CalendarTest {
         assertTrue(matcher.planningUnits() < 100_000, matcher.planningUnits() + " units");
     }
 
+    /** With shares, each end lets all kinds of jobs choose their holders again, which costs more than it earns. */
+    @Test
+    void aHolderSearchesAlthoughChoicesUseUpAllCredit() {
+        world.reserve(new ReservationConfig(0, true));
+        world.write(QueueSettings.WEIGHTS.put("default", 1, Command.ANY_INDEX));
+        world.register(node("busy", 1), node("wanted", 2));
+        world.run(on("wanted", batch("first", 1, 1)), on("busy", batch("stream", 250, 1)));
+        IntStream.range(0, 200).forEach(i -> world.submit(on("absent" + i, batch("kind" + i, 1, 1))));
+        world.settle();
+        IntStream.range(0, 100).forEach(_ -> world.finish("stream"));
+
+        world.run(on("wanted", batch("large", 1, 2)));
+        IntStream.range(0, 140).forEach(_ -> world.finish("stream"));
+
+        assertEquals("large", world.reservations().get("wanted"));
+    }
+
     /** The jobs that fit no node have used up the credit for retries, and come first in their order. */
     @Test
     void anUnplaceableJobReservesAsSoonAsItHasPlacedSomething() {
