@@ -201,6 +201,8 @@ public final class MoveRunner {
             due.add(tracked);
             onProgress(tracked);
         }
+        // The job that the move makes room for may have started elsewhere meanwhile.
+        mayKeptRoomBeUsed |= tracked != null && moves.keeping.contains(tracked);
     }
 
     /**
@@ -363,10 +365,10 @@ public final class MoveRunner {
             for (int count = 0; count < DUE_MAX && readCount < readsMax && !due.isEmpty(); count++) {
                 examine(due.first());
             }
-            if (isSweep || mayKeptRoomBeUsed) {
-                mayKeptRoomBeUsed = false;
+            if (isSweep || (mayKeptRoomBeUsed && !moves.keeping.isEmpty() && isServed(moves.keeping.last()))) {
                 releaseKeptRoom();
             }
+            mayKeptRoomBeUsed = false;
             return changes;
         }
 
@@ -669,13 +671,17 @@ public final class MoveRunner {
                 JobKey roomFor = tracked.move().terms().roomFor();
                 if (roomFor == null
                         || (isIdle(tracked.source) && !EndingWork.delays(roomFor, tracked.source.id, view))
-                        || served.computeIfAbsent(
-                                roomFor,
-                                key -> KeptRoomWatcher.isServed(
-                                        key, tracked.move().requestIndex(), view, nowMs))) {
+                        || served.computeIfAbsent(roomFor, _ -> isServed(tracked))) {
                     propose(Step.RELEASE, tracked, NO_REASON, tracked.move().holdingRoom(false));
                 }
             }
+        }
+
+        /** Whether no job needs the room that the move keeps. */
+        private boolean isServed(TrackedMove tracked) {
+            JobKey roomFor = tracked.move().terms().roomFor();
+            return roomFor == null
+                    || KeptRoomWatcher.isServed(roomFor, tracked.move().requestIndex(), view, nowMs);
         }
 
         private void skip(TrackedMove tracked, CodedReason reason) {

@@ -182,6 +182,20 @@ final class MoveRoomTest extends MoveScene {
     }
 
     @Test
+    void keepsNoRoomAfterTheMovesForAJobThatHasFoundOtherRoom() {
+        adopt(service("web", 1, sized(3_000)), "a");
+        List<Move> moves = List.of(move("web", 0, "b"));
+        manual.must(engine().rebalance(new MovePlan(moves, true, "", List.of(), JobKey.of("db"), List.of())));
+        manual.submit(only("d", service("db", 1, sized(100))), only("a", service("rival", 1, sized(1_000))));
+        assertEquals(List.of(), manual.nodesOf("rival"));
+
+        startOn("b");
+
+        assertEquals("done", states());
+        assertEquals(List.of("a"), manual.nodesOf("rival"));
+    }
+
+    @Test
     void keepsTheRoomForAJobThatRanBeforeTheRequestUntilItIsStopped() {
         adopt(service("db", 1, sized(100)), "d");
         makeRoomFor("db");
