@@ -66,6 +66,24 @@ final class BudgetAdmission {
         return trimmer.fit(command, view, inFlightBytes, reportedBytes, budget.bytes());
     }
 
+    /**
+     * Whether a worker has to repeat its call, because its results have room only after a collection. The ends in
+     * flight are about to become history too. Call it before {@link #fitted}, which would fail these tasks.
+     */
+    boolean postponesResults(Command command, StateView view) {
+        long resultBytes = ReportTrimmer.resultBytesOf(command);
+        if (resultBytes == 0) {
+            return false;
+        }
+        long lackingBytes = view.sizeBytes() + inFlightBytes + resultBytes - Growth.Limit.UPKEEP.markOf(budget.bytes());
+        long historyBytes = Math.min(reclaimable.possibleBytes(), view.sizeBytes()) + reportedBytes;
+        boolean isPostponed = lackingBytes > 0 && lackingBytes <= historyBytes;
+        if (isPostponed) {
+            reclaimable.demand();
+        }
+        return isPostponed;
+    }
+
     /** How many commands were refused. Any thread. */
     long refusedCount() {
         return refusedCount;

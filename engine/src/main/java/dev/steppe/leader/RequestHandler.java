@@ -366,6 +366,10 @@ final class RequestHandler {
             onResponse.accept(new Refused(propose.requestId(), refusal));
             return;
         }
+        if (tasks.admission().postponesResults(command, view)) {
+            onResponse.accept(new Busy(propose.requestId()));
+            return;
+        }
         Command fitted = tasks.admission().fitted(translated(command, view, level), view);
         Consumer<Answer> admitted =
                 tasks.admission().admit(GrowthTable.of(fitted, view), view, propose.requestId(), onResponse);

@@ -1,10 +1,13 @@
 package dev.steppe.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -15,8 +18,10 @@ import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.leader.retention.ReclaimableSpace;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -119,6 +124,24 @@ final class BudgetAdmissionTest {
 
         assertEquals(List.of(new Busy(7), new Refused(7, full(0, 80))), responses);
         assertEquals(List.of(1, 1L), List.of(demandCount, admission.refusedCount()));
+    }
+
+    @Test
+    void postponesResultsOnlyIfHistoryWouldMakeTheirRoom() {
+        ReportItem end = ReportItem.ended(new AllocationId(1, 1), Outcome.SUCCEEDED)
+                .with(ReportItem.RESULT, Opaque.of(new byte[40_000]));
+        Command call = new Command.SyncSession("session", 0, new NodeReport("n1", List.of(end)), List.of());
+        long roomBytes = (100 << 20) - log.view().sizeBytes();
+        endedBytes = 100;
+
+        admission.reserve(new Growth(roomBytes - 40_000, Limit.CHANGE));
+        assertFalse(admission.postponesResults(call, log.view()));
+        admission.reserve(new Growth(100, Limit.CHANGE));
+        assertTrue(admission.postponesResults(call, log.view()));
+        admission.reserve(new Growth(1, Limit.CHANGE));
+        assertFalse(admission.postponesResults(call, log.view()));
+
+        assertEquals(1, demandCount);
     }
 
     @Test

@@ -64,6 +64,17 @@ public final class ReportTrimmer {
         return bytes;
     }
 
+    /** The size of the results in a worker's call; 0 for any other command. */
+    public static long resultBytesOf(Command command) {
+        List<ReportItem> items =
+                command instanceof Command.SyncSession sync ? sync.reported().items() : List.of();
+        long bytes = 0;
+        for (int i = 0; i < items.size(); i++) {
+            bytes += resultBytesOf(items.get(i));
+        }
+        return bytes;
+    }
+
     private static long resultBytesOf(ReportItem item) {
         return item.fields().get(ReportItem.RESULT).lengthBytes();
     }
