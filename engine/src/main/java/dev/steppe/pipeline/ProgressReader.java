@@ -311,7 +311,10 @@ public final class ProgressReader {
                 && type.runsToCompletion()
                 && !job.spec().lineage().isParent()
                 && !gate.awaitsJobs();
-        if (isOver && !isAnyFailed && !isAnyDrained) {
+        // A task whose handler returns after its cancellation is canceled, as the tasks that await it are by then.
+        boolean isCanceledTask =
+                job.stopped() && job.spec().hasHandler() && !job.spec().holdsTasks();
+        if (isOver && !isAnyFailed && !isAnyDrained && !isCanceledTask) {
             return isStrict ? withoutFailure(isAnyDone) : Outcome.SUCCEEDED;
         } else if (job.stopped()) {
             return isAnyLive || isAnyShuttingDown ? Outcome.UNFINISHED : Outcome.STOPPED;

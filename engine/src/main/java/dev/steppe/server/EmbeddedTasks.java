@@ -233,7 +233,18 @@ final class EmbeddedTasks implements TaskQueue {
         return status(id)
                 .thenCompose(before -> before.isEmpty() || before.get().state().hasEnded()
                         ? CompletableFuture.completedFuture(false)
-                        : repeating(() -> engine.stop(key)).thenApply(EmbeddedTasks::hasStopped));
+                        : repeating(() -> engine.stop(key))
+                                .thenCompose(answer -> hasStopped(answer)
+                                        ? isCanceled(id)
+                                        : CompletableFuture.completedFuture(false)));
+    }
+
+    /** Whether a task that was stopped has not succeeded or failed just before. */
+    private CompletableFuture<Boolean> isCanceled(TaskId<?> id) {
+        return status(id)
+                .thenApply(after -> after.map(TaskStatus::state)
+                        .filter(state -> state == TaskStatus.State.SUCCEEDED || state == TaskStatus.State.FAILED)
+                        .isEmpty());
     }
 
     /** Whether the stop was accepted; false if the task has ended, and has been collected, since it was read. */

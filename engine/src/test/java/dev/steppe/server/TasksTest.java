@@ -47,7 +47,9 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -456,6 +458,54 @@ final class TasksTest {
                 .forEach(id -> assertEquals(State.CANCELED, status(id).state()));
         assertEquals("done!", status(done).result());
         assertEquals(List.of("done"), ran);
+    }
+
+    /** A stop that was sent while the task ran may be applied after its end. */
+    @Test
+    void aLateStopChangesNoOutcome() {
+        start((word, task) -> {
+            if (word.isEmpty()) {
+                throw new PermanentFailure("no word");
+            }
+            return shout(word);
+        });
+        TaskId<String> done = submit(SHOUT.request("done"));
+        TaskId<String> failed = submit(SHOUT.request(""));
+
+        List.of(done, failed).forEach(id -> manual.must(manual.engine.stop(TaskJobs.keyOf("default", id))));
+
+        assertEquals("done!", status(done).result());
+        assertEquals(State.FAILED, status(failed).state());
+    }
+
+    /** The handler returns after ever more steps of the cancellation. */
+    @Test
+    void aTaskThatReturnsWhileItIsCanceledEndsAsTheAnswerSays() {
+        start(worker("n1").executor(queued::add).handle(SHOUT, (word, task) -> shout(word)));
+        Set<Boolean> answers = new TreeSet<>();
+        for (int stepCount = -4; stepCount < 12; stepCount++) {
+            TaskId<String> task = submit(SHOUT.request("raced"));
+            TaskId<String> behind = submit(JOIN.request(null).after(task));
+
+            CompletableFuture<Boolean> answer;
+            if (stepCount < 0) {
+                queued.remove().run();
+                IntStream.range(stepCount, -1).forEach(_ -> manual.engine.doWork());
+                answer = tasks().cancel(task);
+            } else {
+                answer = tasks().cancel(task);
+                IntStream.range(0, stepCount).forEach(_ -> manual.engine.doWork());
+                queued.remove().run();
+            }
+
+            boolean isCanceled = now(answer);
+            answers.add(isCanceled);
+            assertEquals(
+                    isCanceled ? State.CANCELED : State.SUCCEEDED, status(task).state(), "step " + stepCount);
+            assertEquals(
+                    isCanceled ? State.CANCELED : State.WAITING, status(behind).state(), "step " + stepCount);
+        }
+        assertEquals(Set.of(false, true), answers);
     }
 
     @Test
