@@ -75,11 +75,16 @@ public record NextNames(long jobModifyIndex, int firstHanded, int next, long han
 
     /** Computes the next names of an array that has no row. Reads all its allocations. */
     public static NextNames read(ApplyTx entry, JobVersion job) {
+        entry.spend(entry.state().allocationCountOf(job.key()) / ApplyTx.READS_PER_STEP);
+        return read(entry.state(), job);
+    }
+
+    /** Like {@link #read(ApplyTx, JobVersion)}, outside apply. The allocations of earlier runs count too. */
+    public static NextNames read(StateReads state, JobVersion job) {
         int next = 0;
-        for (AllocationCursor row = entry.state().cursorOfJob(job.key()); row.next(); ) {
+        for (AllocationCursor row = state.cursorOfJob(job.key()); row.next(); ) {
             next = Math.max(next, row.ordinal() + 1);
         }
-        entry.spend(entry.state().allocationCountOf(job.key()) / ApplyTx.READS_PER_STEP);
         return new NextNames(job.indexes().jobModifyIndex(), next, next, 0);
     }
 

@@ -90,7 +90,7 @@ final class HeirSearch implements Supply {
             left = left.minus(demand.shape.need().amounts().times(count));
             limitsLeft = limitsLeft.minus(demand.shape.need().limits().times(count));
             startCount -= count;
-            if (count < waitingCount) {
+            if (count < waitingCount || lacksNames(job, count)) {
                 break;
             }
             index.remove(demand);
@@ -170,6 +170,13 @@ final class HeirSearch implements Supply {
         }
         Predicate<Precedence> binds = Promise.binding(reservations, job, position);
         return reservations.stream().anyMatch(reservation -> binds.test(reservation.precedence()));
+    }
+
+    /** Whether apply will find fewer unused names than the array waits with, as an earlier run has had them. */
+    private boolean lacksNames(JobVersion job, int count) {
+        return job.spec().totalCount() > 1
+                && NextNames.of(view, job) == null
+                && NextNames.read(view, job).leftCountOf(job) < count;
     }
 
     private int waitingCountOf(Demand demand, JobVersion job) {

@@ -784,6 +784,24 @@ final class BacklogTest {
                         .toList());
     }
 
+    /** The allocations of the purged job have had all names, so apply hands nothing over to the new array. */
+    @Test
+    void noLowerPriorityInheritsBeforeAnArrayWhoseNamesWereUsedBefore() {
+        manual.must(manual.engine.setReservation(ReservationConfig.OFF));
+        startWorker(3);
+        Job array = batch("array", 2, 1).withPriority(60);
+        manual.submit(array);
+        endAll();
+        manual.must(manual.engine.stop(array.key(), true));
+        manual.submit(batch("wide", 1, 2));
+        manual.submit(array, batch("low", 1, 1));
+        ran.clear();
+
+        endAll();
+
+        assertEquals(List.of("wide.g[0]", "array.g[0]", "array.g[1]", "low.g[0]"), ran);
+    }
+
     @Test
     void theNamesOfAnArrayAndSingleJobsInheritRoomInOneEntry() {
         manual.must(manual.engine.setQueuePolicy(QueuePolicy.NONE));
