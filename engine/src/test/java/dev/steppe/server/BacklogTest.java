@@ -793,13 +793,16 @@ final class BacklogTest {
         manual.submit(array);
         endAll();
         manual.must(manual.engine.stop(array.key(), true));
-        manual.submit(batch("wide", 1, 2));
+        Task twice = Task.of("run", Resources.cores(2).memoryMib(128));
+        manual.submit(Job.batch("wide", TaskGroup.of("g", 1, twice).withDiskMb(600)));
         manual.submit(array, batch("low", 1, 1));
-        ran.clear();
 
-        endAll();
+        endOne();
 
-        assertEquals(List.of("wide.g[0]", "array.g[0]", "array.g[1]", "low.g[0]"), ran);
+        Allocation second = state().allocationsOfJob(array.key()).getLast();
+        Allocation low = state().allocationsOfJob(JobKey.of("low")).getFirst();
+        assertEquals(1, second.slot().ordinal());
+        assertTrue(second.id().compareTo(low.id()) < 0, "the array is placed first");
     }
 
     @Test
