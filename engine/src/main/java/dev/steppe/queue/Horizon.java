@@ -159,7 +159,7 @@ record Horizon(
             if (!Collections.disjoint(hold.amounts().staticPorts(), need.staticPorts())) {
                 return Ending.NEVER;
             }
-            all = all.plus(hold.amounts());
+            all = all.plus(hold.amounts().withoutPorts()); // The waiter need not wait for these ports.
         }
         return outlook.startMs(all, nowMs);
     }

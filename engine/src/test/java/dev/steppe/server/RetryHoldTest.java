@@ -14,6 +14,8 @@ import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Node;
@@ -128,6 +130,25 @@ final class RetryHoldTest {
         region.pass(DELAY_MS);
 
         assertLive(2, 0);
+    }
+
+    @Test
+    void aJobReservesBesideAHoldWhosePortAnotherServiceHasTaken() {
+        region.must(region.engine.setReservation(new ReservationConfig(0, true)));
+        kind.provide(region, "a");
+        NetworkAsk port = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 80, 0, "", false)));
+        TaskGroup web = group(1, 1, 5 * MINUTE_MS)
+                .withUpdate(Update.NONE)
+                .withNeeds(new GroupNeeds(port, List.of(), false, false));
+        region.submit(Job.of("train", web));
+        failOne();
+        region.submit(Job.of("rival", web).withPriority(90), small("first", 1));
+
+        region.submit(ManualEngine.batch("wide", 1, kind.needing(2)));
+        region.pass(MINUTE_MS); // It counts on the end of services only at first.
+
+        var wide = region.engine.queue().of(JobKey.of("wide")).orElseThrow();
+        assertEquals(List.of("a"), wide.reserved().nodeIds());
     }
 
     @Test
