@@ -2,6 +2,7 @@ package dev.steppe.feasible;
 
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Constraint.Operator;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
@@ -88,8 +89,13 @@ final class DistinctRules implements LiveVisitor {
      */
     void change(Allocation allocation, int by) {
         ProposedRows now = proposal;
-        NodeRow node = isCounted && now != null ? now.view().node(allocation.nodeId()) : null;
-        if (node != null) {
+        if (!isCounted || now == null) {
+            return;
+        }
+        NodeRow node = now.view().node(allocation.nodeId());
+        if (node != null
+                && (allocation.slot().job().equals(job.key())
+                        || !now.view().follows(ApplyRule.VICTIMS_ARE_NO_SIBLINGS))) {
             visit(allocation.slot().group(), allocation.origin(), node, by);
         }
     }

@@ -156,6 +156,18 @@ final class EvictionsTest {
     }
 
     @Test
+    void aGangWithDistinctHostsUsesAllNodesOfTheGangThatItEvicts() {
+        fleet.nodes(2, 8, 0);
+        fleet.submit(gang(batch("gang", 20, 2, 8)));
+
+        fleet.submit(
+                gang(batch("urgent", 90, 2, 8)).withConstraints(List.of(new Constraint("", "distinct_hosts", "true"))));
+
+        assertEquals(List.of("gang", "gang"), fleet.evicted());
+        assertEquals(2, fleet.live("urgent").size());
+    }
+
+    @Test
     void gangIsAsImportantAsItsMostImportantMember() {
         fleet.nodes(2, 8, 0);
         TaskGroup member = SteppedFleet.group("g", 1, 8).withUpdate(Update.DEFAULT.withCanary(1, false));

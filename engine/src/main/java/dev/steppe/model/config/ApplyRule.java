@@ -539,7 +539,12 @@ public enum ApplyRule {
      */
     GANGS_YIELD(5),
     /** The region and its node pools may have a default and a highest time limit. Before, neither can be stored. */
-    POOLS_LIMIT_TIME(5);
+    POOLS_LIMIT_TIME(5),
+    /**
+     * The victims of a plan do not count for its job's {@code distinct_hosts} and {@code distinct_property}. Before,
+     * each counts as minus one, so a job with distinct hosts is refused on the other nodes of a gang that it evicts.
+     */
+    VICTIMS_ARE_NO_SIBLINGS(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 5;
