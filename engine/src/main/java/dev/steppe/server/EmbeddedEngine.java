@@ -32,14 +32,11 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.AdoptWork.Work;
-import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.ReportItem;
 import dev.steppe.command.Submission;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
-import dev.steppe.keyvalue.KeyValueTable;
-import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.StopIntent;
@@ -127,9 +124,8 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
     private final Callbacks callbacks;
     private final JobEnds ends;
     private final TaskJobs taskJobs = new TaskJobs();
-    private final WorkerWaits waits;
-    private final Responders responders;
-    private final InvokedWorkers invokedWorkers;
+    private final EngineWorkers workers;
+    private final RegionSettings regionSettings;
     private final PendingRegistrations pendingRegistrations;
     private final ChangeFeed changes;
     private final AmountCheck amounts = new AmountCheck();
@@ -160,13 +156,8 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         heartbeats = new HeartbeatSender(server, leader, settings.cluster() == null);
         sender = new EngineSender(server, leader, wallClock);
         ends = new JobEnds(server, requests, changes);
-        waits = new WorkerWaits(server, changes);
-        responders = new Responders(settings, callbacks);
-        long _ = requests.open(reason -> {
-            responders.close();
-            waits.close();
-        });
-        invokedWorkers = new InvokedWorkers(wallClock::time, () -> server.view().index());
+        workers = new EngineWorkers(server, requests, leader, changes, wallClock);
+        regionSettings = new RegionSettings(leader, sender);
         pendingRegistrations = server.pendingRegistrations();
     }
 
@@ -184,9 +175,8 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         heartbeats = engine.heartbeats;
         sender = new EngineSender(engine.sender, secret);
         ends = engine.ends;
-        waits = engine.waits;
-        responders = engine.responders;
-        invokedWorkers = engine.invokedWorkers;
+        workers = engine.workers;
+        regionSettings = new RegionSettings(leader, sender);
         pendingRegistrations = engine.pendingRegistrations;
     }
 
@@ -496,21 +486,14 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<SessionResponse> exchange(SessionRequest request) {
-        return responders.delivered(exchange(request, responders));
+        check(Required.value("request", request).node());
+        return workers.exchange(request, sender);
     }
 
     @Override
     public CompletableFuture<SessionResponse> exchange(SessionRequest request, Executor steps) {
         check(Required.value("request", request).node());
-        WorkerCall.Host host = new EmbeddedCallHost(server, leader, waits, steps);
-        if (!sender.hasToken()) {
-            return new WorkerCall(host, request).run(view -> true);
-        }
-        return WorkerAccess.serve(host, request, sender::rights)
-                .exceptionally(denial -> SessionResponse.builder(WorkerResponse.Status.REFUSED)
-                        .message(String.valueOf(Objects.requireNonNullElse(denial.getCause(), denial)
-                                .getMessage()))
-                        .build());
+        return workers.exchange(request, sender, steps);
     }
 
     @Override
@@ -527,16 +510,13 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     private WorkerServer listen(String address, @Nullable TlsCredentials credentials) throws OperatingFault {
         sender.requireNoToken();
-        return new RemoteWorkers(
-                        new EmbeddedCallHost(server, leader, waits, responders), sender, credentials, this::check)
-                .listen(Required.value("address", address), server, requests);
+        return workers.listen(Required.value("address", address), credentials, sender, this::check);
     }
 
     @Override
     public CompletableFuture<WorkerResponse> sync(WorkerRequest request) {
         check(Required.value("request", request).node());
-        WorkerCall.Host host = new EmbeddedCallHost(server, leader, waits, responders);
-        return responders.delivered(WorkerCall.run(host, request, this::mayServeNodes));
+        return workers.sync(request, sender);
     }
 
     private void check(@Nullable Node node) {
@@ -544,10 +524,6 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
             amounts.check(node);
             misspellings.check(node);
         }
-    }
-
-    private boolean mayServeNodes(StateView view) {
-        return sender.rights(view).isManagement();
     }
 
     private static @Nullable String nodeOf(AllocationReport report, StateView view) {
@@ -687,22 +663,12 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> declareAmount(String name) {
-        return writeAmount(KnownAmounts.declare(name));
+        return regionSettings.declareAmount(name);
     }
 
     @Override
     public CompletableFuture<EngineAnswer> deleteAmount(String name) {
-        return writeAmount(KnownAmounts.delete(name));
-    }
-
-    /**
-     * Proposes the command if the region's level allows it. The leader of an older build would store the row without
-     * effect.
-     */
-    private CompletableFuture<EngineAnswer> writeAmount(Command command) {
-        return leader.onceCurrent(view -> view.follows(ApplyRule.AMOUNTS_STAY_KNOWN)
-                ? propose(command)
-                : refused(RefusalCode.LEVEL_TOO_LOW, "declare or delete amounts"));
+        return regionSettings.deleteAmount(name);
     }
 
     @Override
@@ -765,42 +731,27 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> setReservation(ReservationConfig config) {
-        return setQueue(QueueSettings.OF_REGION.put("", Required.value("config", config), Command.ANY_INDEX));
+        return regionSettings.setReservation(Required.value("config", config));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> setReservation(String nodePool, @Nullable ReservationConfig config) {
-        return setOfPool(QueueSettings.OF_POOLS, nodePool, config);
-    }
-
-    /** Stores a setting of a node pool together with the pool, which owns it; null removes the setting. */
-    private <T> CompletableFuture<EngineAnswer> setOfPool(
-            KeyValueTable<String, T> table, String nodePool, @Nullable T setting) {
-        Required.value("nodePool", nodePool);
-        Write row = setting == null
-                ? table.delete(nodePool, Command.ANY_INDEX)
-                : table.put(nodePool, setting, Command.ANY_INDEX);
-        return leader.onceCurrent(view -> propose(new Command.WithKeyValues(
-                new Command.PutNodePool(view.pool(nodePool)), new Command.WriteKeyValues(List.of(row)))));
+        return regionSettings.setReservation(Required.value("nodePool", nodePool), config);
     }
 
     @Override
     public CompletableFuture<EngineAnswer> setQueuePolicy(QueuePolicy policy) {
-        Write row = QueueSettings.POLICY.put("", Required.value("policy", policy), Command.ANY_INDEX);
-        return leader.onceCurrent(view -> view.follows(ApplyRule.QUEUE_HAS_A_POLICY)
-                ? propose(new Command.WriteKeyValues(List.of(row)))
-                : refused(RefusalCode.LEVEL_TOO_LOW, "have a queue policy"));
+        return regionSettings.setQueuePolicy(Required.value("policy", policy));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> setTimeLimits(TimeLimitPolicy policy) {
-        Write row = TimeLimitSettings.OF_REGION.put("", Required.value("policy", policy), Command.ANY_INDEX);
-        return propose(new Command.WriteKeyValues(List.of(row)));
+        return regionSettings.setTimeLimits(Required.value("policy", policy));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> setTimeLimits(String nodePool, @Nullable TimeLimitPolicy policy) {
-        return setOfPool(TimeLimitSettings.OF_POOLS, nodePool, policy);
+        return regionSettings.setTimeLimits(Required.value("nodePool", nodePool), policy);
     }
 
     @Override
@@ -820,17 +771,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> setWeight(String namespace, int weight) {
-        Required.value("namespace", namespace);
-        return setQueue(
-                weight == 0
-                        ? QueueSettings.WEIGHTS.delete(namespace, Command.ANY_INDEX)
-                        : QueueSettings.WEIGHTS.put(namespace, QueueSettings.checkedWeight(weight), Command.ANY_INDEX));
-    }
-
-    private CompletableFuture<EngineAnswer> setQueue(Write row) {
-        return leader.onceCurrent(view -> view.follows(ApplyRule.QUEUE_HAS_SETTINGS)
-                ? propose(new Command.WriteKeyValues(List.of(row)))
-                : refused(RefusalCode.LEVEL_TOO_LOW, "reserve nodes or weigh namespaces"));
+        return regionSettings.setWeight(Required.value("namespace", namespace), weight);
     }
 
     @Override
@@ -840,15 +781,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> deleteNodePool(String name) {
-        Command.DropNodePool drop = new Command.DropNodePool(Required.value("name", name));
-        Write reservation = QueueSettings.OF_POOLS.delete(name, Command.ANY_INDEX);
-        Write timeLimits = TimeLimitSettings.OF_POOLS.delete(name, Command.ANY_INDEX);
-        return leader.onceCurrent(view -> {
-            Command.WriteKeyValues settings = new Command.WriteKeyValues(
-                    view.follows(ApplyRule.POOLS_LIMIT_TIME) ? List.of(reservation, timeLimits) : List.of(reservation));
-            return propose(
-                    view.follows(ApplyRule.QUEUE_HAS_SETTINGS) ? new Command.WithKeyValues(drop, settings) : drop);
-        });
+        return regionSettings.deleteNodePool(Required.value("name", name));
     }
 
     @Override
@@ -885,28 +818,17 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> putQuota(String name, QuotaLimit limit) {
-        Quota quota = Quota.of(Required.value("limit", limit));
-        return writeQuota(Quota.TABLE.put(Quota.checkedName(name), quota, Command.ANY_INDEX));
+        return regionSettings.putQuota(name, Required.value("limit", limit));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> deleteQuota(String name) {
-        return writeQuota(Quota.TABLE.delete(Required.value("name", name), Command.ANY_INDEX));
+        return regionSettings.deleteQuota(Required.value("name", name));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> assignQuota(String namespace, @Nullable String quota) {
-        Required.value("namespace", namespace);
-        return writeQuota(
-                quota == null
-                        ? Quota.ASSIGNMENTS.delete(namespace, Command.ANY_INDEX)
-                        : Quota.ASSIGNMENTS.put(namespace, quota, Command.ANY_INDEX));
-    }
-
-    private CompletableFuture<EngineAnswer> writeQuota(Write row) {
-        return leader.onceCurrent(view -> view.follows(ApplyRule.QUOTAS_LIMIT_NAMESPACES)
-                ? propose(new Command.WriteKeyValues(List.of(row)))
-                : refused(RefusalCode.LEVEL_TOO_LOW, "enforce quotas"));
+        return regionSettings.assignQuota(Required.value("namespace", namespace), quota);
     }
 
     @Override
@@ -1042,14 +964,12 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         sender.requireNoToken();
         int workCount = recovery.doWork();
         changes.drive();
-        return invokedWorkers.isEmpty() || !server.isRunning()
-                ? workCount
-                : workCount + changes.driving(invokedWorkers::doWork);
+        return workCount + workers.doWork();
     }
 
     @Override
     public @Nullable Slot newSlot() {
-        return server.isInvoked() ? invokedWorkers.newSlot(this::exchange) : null;
+        return workers.newSlot(this::exchange);
     }
 
     @Override
