@@ -2,6 +2,7 @@ package dev.steppe.keyvalue;
 
 import dev.steppe.model.job.JobKey;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,14 +18,22 @@ public final class KeyCodec<K> {
     public static final KeyCodec<String> SINGLE = new KeyCodec<>(name -> name, text -> text.isEmpty() ? text : null);
 
     /** The key is a job. */
-    public static final KeyCodec<JobKey> JOB = new KeyCodec<>(KeyCodec::ofJob, KeyCodec::jobOf);
+    public static final KeyCodec<JobKey> JOB = new KeyCodec<>(KeyCodec::ofJob, KeyCodec::jobOf, KeyCodec::isPlainJob);
 
     private final Function<K, String> encoder;
     private final Function<String, @Nullable K> decoder;
+    /** Accepts only texts that their decoded key would yield again, which then need not be encoded to check that. */
+    private final Predicate<String> isCanonical;
 
     public KeyCodec(Function<K, String> encoder, Function<String, @Nullable K> decoder) {
+        this(encoder, decoder, _ -> false);
+    }
+
+    private KeyCodec(
+            Function<K, String> encoder, Function<String, @Nullable K> decoder, Predicate<String> isCanonical) {
         this.encoder = encoder;
         this.decoder = decoder;
+        this.isCanonical = isCanonical;
     }
 
     String encode(K key) {
@@ -35,12 +44,16 @@ public final class KeyCodec<K> {
     @Nullable
     K decode(String text) {
         K key = decoder.apply(text);
-        return key != null && encode(key).equals(text) ? key : null;
+        return key != null && (isCanonical.test(text) || encode(key).equals(text)) ? key : null;
+    }
+
+    private static boolean isPlainJob(String text) {
+        return text.endsWith("/") && text.indexOf('%') < 0;
     }
 
     /** {@code NAMESPACE/ID/}, with the slashes in both escaped, so that no job's text begins with another's. */
     public static String ofJob(JobKey job) {
-        return escaped(job.namespace()).concat("/").concat(escaped(job.id())).concat("/");
+        return String.join("/", escaped(job.namespace()), escaped(job.id()), "");
     }
 
     /** The job whose {@link #ofJob} the text begins with; null if there is none. */

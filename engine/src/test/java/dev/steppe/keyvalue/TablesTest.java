@@ -133,6 +133,16 @@ final class TablesTest {
         assertNull(JobSource.TABLE.keyOf("scaling/team/shop/7"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"shop", "shop/periodic-1", "50%", "%2F"})
+    void readsTheKeyOfAJobOnlyAsItIsWritten(String id) {
+        JobKey job = new JobKey("team", id);
+        String stored = RunOutcomes.TABLE.storedKey(job);
+        assertEquals(job, RunOutcomes.TABLE.keyOf(stored));
+        assertNull(RunOutcomes.TABLE.keyOf(stored + "7"));
+        assertNull(RunOutcomes.TABLE.keyOf(stored.replace("team", "100%")));
+    }
+
     @Test
     void ignoresUnknownFieldsOfAnyDepth() {
         String deep = "[".repeat(50_000) + "]".repeat(50_000);

@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.CanonicalHash;
 import dev.steppe.state.table.ColumnHashes;
 import dev.steppe.state.table.JobRow;
 import dev.steppe.state.table.JobSlot;
@@ -70,7 +71,7 @@ public final class StateRecount {
                 sum(
                         state.deployments(),
                         ordinal -> RowHash.of(state.deployments().at(ordinal))),
-                settingsHash(state) + keyValues(state).hash());
+                settingsHash(state) + keyValues(state).hash(new CanonicalHash()));
     }
 
     private static long sizeOf(StateReads state) {

@@ -42,11 +42,11 @@ public final class KeyValueRows {
         return lastIndex;
     }
 
-    /** Hash of the table; 0 if nothing was ever written. */
-    public long hash() {
+    /** Hash of the table; 0 if nothing was ever written. {@code hasher} is empty before and after the call. */
+    public long hash(CanonicalHash hasher) {
         long known = hash;
         if (known == 0) {
-            known = rowHashSum + hashOf(lastIndex);
+            known = rowHashSum + hashOf(lastIndex, hasher);
             hash = known;
         }
         return known;
@@ -110,10 +110,8 @@ public final class KeyValueRows {
         return new KeyValueRows(rows, rowCount, rowHashSum, index);
     }
 
-    private static long hashOf(long lastIndex) {
-        return lastIndex == 0
-                ? 0
-                : new CanonicalHash("key values").number(lastIndex).value();
+    private static long hashOf(long lastIndex, CanonicalHash hasher) {
+        return lastIndex == 0 ? 0 : hasher.text("key values").number(lastIndex).value();
     }
 
     private static long hashOf(KeyValue row, CanonicalHash hasher) {

@@ -102,7 +102,7 @@ final class KeyValueTree {
         } else if (place + 1 < entries.length && child(place + 1).entries.length <= room) {
             return spliced(place, 2, child(place + 1).spliced(0, 0, child.entries));
         }
-        return spliced(place, 1, child);
+        return replaced(place, child);
     }
 
     private Object[] halves() {

@@ -87,9 +87,9 @@ final class KeyValueRowsTest {
             up = up.with(all.get(i), 1_000);
             down = down.with(all.get(all.size() - 1 - i), 1_000);
         }
-        assertEquals(up.hash(), down.hash());
-        assertTrue(up.hash() != down.without("key 7", 1_000).hash());
-        assertEquals(0, KeyValueRows.EMPTY.hash());
+        assertEquals(up.hash(new CanonicalHash()), down.hash(new CanonicalHash()));
+        assertTrue(up.hash(new CanonicalHash()) != down.without("key 7", 1_000).hash(new CanonicalHash()));
+        assertEquals(0, KeyValueRows.EMPTY.hash(new CanonicalHash()));
     }
 
     @Test
