@@ -35,11 +35,7 @@ final class CollectionDecision implements CollectionChecks {
     @Override
     public boolean isCollectable(JobVersion current) {
         JobKey key = current.key();
-        return !state.isUnderWay(key)
-                && state.staged(key) == null
-                && !hasChangedVersion(key)
-                && state.lastRowIndexOf(key) <= viewIndex
-                && !hasNewDependent(key);
+        return state.isIdleSince(key, viewIndex) && !hasChangedVersion(key) && !hasNewDependent(key);
     }
 
     private boolean hasChangedVersion(JobKey key) {

@@ -132,6 +132,16 @@ public final class StateContent {
         return only.origin().isOf(job) && only.status().endedAs(Allocation.Outcome.SUCCEEDED);
     }
 
+    /**
+     * A cheap first test for a scan of all jobs: false if the specification of job {@code ordinal} was written after
+     * the entry {@code index}, or the job is {@linkplain StateReads#isUnderWay under way}.
+     */
+    @Internal
+    public boolean mayBeIdleSince(int ordinal, long index) {
+        JobRow row = view.jobAt(ordinal);
+        return row.jobModifyIndex() <= index && !view.isUnderWay(row);
+    }
+
     /** The stored versions of job {@code ordinal}, newest first. */
     public List<JobVersion> jobVersionsAt(int ordinal) {
         return view.jobAt(ordinal).versions();

@@ -671,8 +671,11 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
      */
     public final boolean isUnderWay(JobKey key) {
         JobRow job = jobRow(key);
-        return job != null
-                && (isAnyOpen(job.evaluations(), evaluations()) || isAnyOpen(job.allocations(), allocations()));
+        return job != null && isUnderWay(job);
+    }
+
+    final boolean isUnderWay(JobRow job) {
+        return isAnyOpen(job.evaluations(), evaluations()) || isAnyOpen(job.allocations(), allocations());
     }
 
     /** How many allocations and evaluations the job has. Reads none of them. */
@@ -685,15 +688,16 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     }
 
     /**
-     * The last entry that changed an allocation, evaluation or deployment of the job; 0 if it has none. Creates no
-     * records.
+     * Whether the job is not {@linkplain #isUnderWay under way}, has no staged version, and has no allocation,
+     * evaluation or deployment that changed after the entry {@code index}. Creates no records.
      */
     @Internal
-    public final long lastRowIndexOf(JobKey key) {
+    public final boolean isIdleSince(JobKey key, long index) {
         JobRow job = jobRow(key);
-        if (job == null) {
-            return 0;
-        }
+        return job == null || (!isUnderWay(job) && job.staged() == null && lastRowIndexOf(job) <= index);
+    }
+
+    private long lastRowIndexOf(JobRow job) {
         long lastIndex = 0;
         for (AllocationCursor row = new StoredCursor(allocations(), job.allocations()); row.next(); ) {
             lastIndex = Math.max(lastIndex, row.modifyIndex());

@@ -129,7 +129,7 @@ public final class CollectionPolicy {
      * Whether the evaluation may be collected as soon as its job is, provided that all allocations of the job are
      * collected too.
      */
-    boolean goesWithItsJob(Evaluation row) {
+    boolean goesWithItsJob(EvaluationView row) {
         return row.status().isTerminal() && row.modifyIndex() <= cutoffs.evaluationIndex();
     }
 
@@ -391,10 +391,9 @@ public final class CollectionPolicy {
         boolean endsByItself = current.spec().type().runsToCompletion() && !isParent;
         return current.indexes().jobModifyIndex() <= cutoffs.jobIndex()
                 && (current.stopped() || endsByItself)
-                && JobSummary.isOver(state, key)
-                && state.staged(key) == null
+                && state.isIdleSince(key, cutoffs.jobIndex())
+                && JobSummary.hasEndedEverywhere(state, key)
                 && !isAwaited(current)
-                && state.lastRowIndexOf(key) <= cutoffs.jobIndex()
                 && !hasTag(key);
     }
 

@@ -16,7 +16,6 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.retention.Retention;
@@ -26,6 +25,7 @@ import dev.steppe.pipeline.RunEnds;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.pipeline.TaskEnd;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.EvaluationCursor;
 import dev.steppe.state.EvaluationView;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
@@ -104,6 +104,8 @@ public final class GarbageCollector {
     private String lastKey = "";
     private boolean hasLost;
     private boolean isTableDone;
+    /** Whether any job has a dependency in the view of the current step. */
+    private boolean hasDependencies;
     /** The rows that the pass may scan beyond one step in each duty cycle. */
     private long creditCount;
     /** The commands without an outcome. */
@@ -401,6 +403,7 @@ public final class GarbageCollector {
         CollectionPolicy rules = new CollectionPolicy(current, cutoffs, nowMs);
         batch.viewIndex = batch.rowCount() == 0 ? current.index() : batch.viewIndex;
         StateContent rows = current.content();
+        hasDependencies = DependencyRows.existIn(current);
         int ordinal = nextOrdinal;
         for (int i = 0; i < LOOKS_MAX_COUNT && batch.rowCount() < BATCH_MAX_COUNT; i++) {
             ordinal = from(rows, ordinal);
@@ -423,7 +426,7 @@ public final class GarbageCollector {
         List<JobKey> forgotten = new ArrayList<>();
         int dependencyCount = 0; // of the forgotten jobs
         int scannedCount = 0;
-        boolean hasDependencies = DependencyRows.existIn(current);
+        hasDependencies = DependencyRows.existIn(current);
         while (scannedCount < page.size() && dependencyCount < BATCH_MAX_COUNT) {
             KeyValue row = page.get(scannedCount++);
             if (row.key().startsWith(RunOutcomes.TABLE.prefix())) {
@@ -494,12 +497,13 @@ public final class GarbageCollector {
             case DEPENDENCIES ->
                 Objects.requireNonNull(finished).noteDependencies(current, rows.jobVersionsAt(ordinal));
             case JOBS -> {
-                List<JobVersion> versions = rows.jobVersionsAt(ordinal);
+                List<JobVersion> versions =
+                        rows.mayBeIdleSince(ordinal, cutoffs.jobIndex()) ? rows.jobVersionsAt(ordinal) : List.of();
                 if (!versions.isEmpty()
                         && rules.isCollectable(versions.get(0))
-                        && !mayBeResumed(versions.get(0), current)
+                        && !(hasDependencies && mayBeResumed(versions.get(0), current))
                         && (finished == null || finished.isHistory(current, versions, early.foundFullIndex()))) {
-                    batch.jobs.add(rows.jobKeyAt(ordinal));
+                    batch.jobs.add(versions.get(0).key());
                     batch.dependencyCount +=
                             Dependency.allOf(versions.get(0).spec()).size();
                     addRowsOf(versions.get(0).key(), current, rules);
@@ -553,19 +557,22 @@ public final class GarbageCollector {
         }
         long sparedIndex = earlyPass == null ? 0 : early.foundFullIndex();
         List<Allocation> allocations = current.allocationsOfJob(job);
-        List<Evaluation> evaluations = current.evaluationsOfJob(job);
+        EvaluationCursor evaluations = current.evaluationCursorOf(job);
         for (Allocation row : allocations) {
             if (!rules.goesWithItsJob(row) || row.modifyIndex() <= sparedIndex) {
                 return;
             }
         }
-        for (Evaluation row : evaluations) {
+        for (int i = 0; i < evaluations.count(); i++) {
+            EvaluationView row = evaluations.at(i);
             if (!rules.goesWithItsJob(row) || row.modifyIndex() <= sparedIndex) {
                 return;
             }
         }
         allocations.forEach(row -> batch.allocations.add(row.id()));
-        evaluations.forEach(row -> batch.evaluations.add(row.id()));
+        for (int i = 0; i < evaluations.count(); i++) {
+            batch.evaluations.add(evaluations.at(i).id());
+        }
     }
 
     /** Whether the row's owner is gone. Skips the keys of dependencies, which may be many and which apply removes. */

@@ -41,17 +41,14 @@ final class JobSummary {
         this.key = key;
         current = state.job(key);
         isOnEveryNode = current != null && current.spec().type().isOnEveryNode();
-        isOver = isOver(state, key);
+        isOver = !state.isUnderWay(key) && hasEndedEverywhere(state, key);
         for (AllocationCursor row = state.cursorOfJob(key); row.nextLive(row.position() + 1); ) {
             usedDeployments.add(row.origin().deploymentId());
         }
     }
 
-    /** {@link #isOver()} without a summary, and without records of allocations and evaluations. */
-    static boolean isOver(StateReads state, JobKey key) {
-        if (state.isUnderWay(key)) {
-            return false;
-        }
+    /** Whether no client still runs an allocation of the job, and all of its deployments have ended. */
+    static boolean hasEndedEverywhere(StateReads state, JobKey key) {
         for (AllocationCursor row = state.cursorOfJob(key); row.next(); ) {
             if (CollectionPolicy.isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId())) {
                 return false;

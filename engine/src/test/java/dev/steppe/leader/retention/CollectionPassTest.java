@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
@@ -28,6 +30,7 @@ import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateView;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -139,6 +142,28 @@ final class CollectionPassTest {
 
         assertNull(world.view().job(JobKey.of("done")));
         assertEquals(List.of(0, 0, 0), rowCounts("done"));
+    }
+
+    @Test
+    void createsNoRecordOfAJobThatStillWaits() {
+        int jobCount = 500;
+        for (int i = 0; i < jobCount; i++) {
+            world.apply(new Command.Submit(batch("job-" + i), Command.ANY_INDEX, 0));
+        }
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long leastBytes = Long.MAX_VALUE;
+
+        for (int round = 0; round < 2; round++) { // The first round loads classes.
+            collector.start(world.view(), world.nowMs());
+            collector.force(world.nowMs());
+            long beforeBytes = threads.getCurrentThreadAllocatedBytes();
+            collector.onTime(world.nowMs(), proposals::add);
+            leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - beforeBytes);
+        }
+
+        long bytesOfJob = leastBytes / jobCount;
+        assertTrue(bytesOfJob < 120, () -> "bytes for each job: " + bytesOfJob);
+        assertEquals(List.of(), proposals);
     }
 
     @Test
