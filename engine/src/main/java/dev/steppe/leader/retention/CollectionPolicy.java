@@ -112,7 +112,8 @@ public final class CollectionPolicy {
      * holds for most evaluations of a pass.
      */
     boolean mayBeDue(EvaluationView row) {
-        return row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex());
+        return row.status().isTerminal()
+                && row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex());
     }
 
     /** Whether an allocation may be collected. The first call for a job may read all of its rows. */

@@ -145,7 +145,7 @@ final class CollectionPassTest {
     }
 
     @Test
-    void createsNoRecordOfAJobThatStillWaits() {
+    void createsNoRecordOfAJobThatStillWaitsOrOfItsEvaluation() {
         int jobCount = 500;
         for (int i = 0; i < jobCount; i++) {
             world.apply(new Command.Submit(batch("job-" + i), Command.ANY_INDEX, 0));
@@ -157,12 +157,14 @@ final class CollectionPassTest {
             collector.start(world.view(), world.nowMs());
             collector.force(world.nowMs());
             long beforeBytes = threads.getCurrentThreadAllocatedBytes();
-            collector.onTime(world.nowMs(), proposals::add);
+            for (int table = 0; table < 3; table++) { // Jobs, allocations and evaluations.
+                collector.onTime(world.nowMs(), proposals::add);
+            }
             leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - beforeBytes);
         }
 
         long bytesOfJob = leastBytes / jobCount;
-        assertTrue(bytesOfJob < 120, () -> "bytes for each job: " + bytesOfJob);
+        assertTrue(bytesOfJob < 160, () -> "bytes for each job: " + bytesOfJob);
         assertEquals(List.of(), proposals);
     }
 
