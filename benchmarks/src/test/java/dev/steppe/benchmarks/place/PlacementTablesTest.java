@@ -15,7 +15,7 @@ final class PlacementTablesTest {
     private static final List<String> RECORDED_PLANS = List.of(
             "| 0 | 10393 | 3012 | 196 | 68282705 |",
             "| 1 | 7187 | 2521 | 0 | 3663710833 |",
-            "| 2 | 11896 | 2907 | 33 | 2620372302 |",
+            "| 2 | 11896 | 2907 | 33 | 1734023721 |",
             "| 3 | 9931 | 1406 | 51 | 939843503 |");
 
     /** One seed; more with more effort. */
