@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,6 +55,9 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.SpecSettings;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -87,6 +91,7 @@ final class RequestHandlerTest {
     private static final Opaque SOURCE = Opaque.of("job {}");
     private static final Command REGISTER = new Command.RegisterNodes(List.of(ServerFixture.node("n2")));
     private static final Command.DeregisterJob STOP = new Command.DeregisterJob(WEB, false, 0, false);
+    private static final int RESULT_BYTES = 40_000;
 
     private ManualLog log;
     private ManualServer server;
@@ -242,6 +247,44 @@ final class RequestHandlerTest {
 
         assertEquals(List.of(), log.takeCommitted());
         assertEquals(new StateUsage(log.view().sizeBytes(), 1, 1), server.meter.stateUsage());
+    }
+
+    /** The state has no history. The first end is about to become history, and so may make room for the second. */
+    @Test
+    void postponesAResultOnlyWhileAnEndInFlightTakesItsRoom() {
+        log.write(new Command.OpenSession("n1", "session", log.view().index(), List.of()));
+        ReportItem first = successOfNewTask("first");
+        ReportItem second = successOfNewTask("second");
+        for (int i = 0; i < 8; i++) {
+            log.write(Write.put("ballast-" + i, Opaque.of(new byte[256 << 10]), 0));
+        }
+        server.settle();
+        // Results may exceed a small budget by 1 MiB, so one and a half of them have room.
+        server.leader.limitState(log.view().sizeBytes() + RESULT_BYTES * 3 / 2 - (1 << 20));
+
+        server.post(new Propose(1, callWith(first)));
+        server.post(new Propose(2, callWith(second)));
+        server.work();
+
+        assertEquals(List.of(new Busy(2)), ManualLog.take(server.responses));
+        assertInstanceOf(Accepted.class, server.response());
+        assertTrue(log.view().allocation(first.id()).hasSucceeded());
+        assertFalse(log.view().allocation(second.id()).isTerminal());
+
+        server.leader.limitState(1);
+        assertInstanceOf(Accepted.class, server.propose(callWith(second)));
+        assertTrue(log.view().reportMessage(second.id()).startsWith("the state has no room for its result"));
+    }
+
+    private ReportItem successOfNewTask(String id) {
+        Job job = Job.batch(id, TaskGroup.of("g", 1, Task.of("t", "exec", 10, 16)));
+        Job task = job.withSettings(job.settings().with(SpecSettings.HANDLER, "render"));
+        return ReportItem.ended(log.place(task).getFirst().id(), Allocation.Outcome.SUCCEEDED)
+                .with(ReportItem.RESULT, Opaque.of(new byte[RESULT_BYTES]));
+    }
+
+    private Command callWith(ReportItem end) {
+        return new Command.SyncSession("session", log.view().index(), new NodeReport("n1", List.of(end)), List.of());
     }
 
     @Test
