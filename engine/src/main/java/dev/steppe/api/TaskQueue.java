@@ -47,8 +47,8 @@ public interface TaskQueue {
 
     /**
      * Cancels the task and all tasks that await it. A running handler is interrupted, and the task has ended once that
-     * has returned; a success that is reported at the same moment still counts. Completes with false if the task had
-     * ended or is unknown, and fails like {@link #submit(TaskRequest)}.
+     * has returned. Completes with true if the task ends as canceled, whatever its handler returns, and with false if
+     * the task had ended or is unknown. Fails like {@link #submit(TaskRequest)}.
      */
     CompletableFuture<Boolean> cancel(TaskId<?> id);
 }

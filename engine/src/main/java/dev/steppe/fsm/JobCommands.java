@@ -19,6 +19,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Progress;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
@@ -286,7 +287,18 @@ final class JobCommands {
         }
         JobVersion stopped = JobRows.stopped(current, entry.index());
         entry.state().putJob(stopped);
-        return registered(entry, stopped, evaluate(entry, stopped, Trigger.JOB_DEREGISTER, evalPriority));
+        long evalId = evaluate(entry, stopped, Trigger.JOB_DEREGISTER, evalPriority);
+        return isFinishedTask(entry.state(), current) ? entry.done() : registered(entry, stopped, evalId);
+    }
+
+    /**
+     * Whether the job is a task that has succeeded or failed. The outcome of its stop has no version, which tells the
+     * caller that the stop has canceled nothing. A later read could not show that, as the task may be forgotten by
+     * then.
+     */
+    private static boolean isFinishedTask(StateReads state, JobVersion job) {
+        Progress end = job.spec().hasHandler() ? RunOutcomes.valueOf(RunOutcomes.row(state, job.key(), job)) : null;
+        return end != null && (end.outcome() == Progress.Outcome.SUCCEEDED || end.outcome() == Progress.Outcome.FAILED);
     }
 
     /**

@@ -233,26 +233,28 @@ final class EmbeddedTasks implements TaskQueue {
         return status(id)
                 .thenCompose(before -> before.isEmpty() || before.get().state().hasEnded()
                         ? CompletableFuture.completedFuture(false)
-                        : repeating(() -> engine.stop(key))
-                                .thenCompose(answer -> hasStopped(answer)
-                                        ? isCanceled(id)
-                                        : CompletableFuture.completedFuture(false)));
+                        : cancel(() -> engine.stop(key), parts.server::isRunning));
     }
 
-    /** Whether a task that was stopped has not succeeded or failed just before. */
-    private CompletableFuture<Boolean> isCanceled(TaskId<?> id) {
-        return status(id)
-                .thenApply(after -> after.map(TaskStatus::state)
-                        .filter(state -> state == TaskStatus.State.SUCCEEDED || state == TaskStatus.State.FAILED)
-                        .isEmpty());
-    }
-
-    /** Whether the stop was accepted; false if the task has ended, and has been collected, since it was read. */
-    private static boolean hasStopped(EngineAnswer answer) {
-        if (answer instanceof EngineAnswer.Refused refused && refused.code() == RefusalCode.JOB_NOT_FOUND) {
-            return false;
-        }
-        var _ = answer.orElseThrow();
-        return true;
+    /**
+     * Sends the stop of a task, and completes with whether the task ends as canceled. Apply decides that: it responds
+     * without a version if the task has succeeded or failed first.
+     */
+    static CompletableFuture<Boolean> cancel(
+            Supplier<CompletableFuture<EngineAnswer>> stop, BooleanSupplier isRunning) {
+        AtomicReference<@Nullable EngineAnswer> unknown = new AtomicReference<>();
+        Supplier<CompletableFuture<EngineAnswer>> attempt = () -> stop.get().thenApply(answer -> {
+            if (answer instanceof EngineAnswer.Unknown) {
+                unknown.set(answer);
+            }
+            return answer;
+        });
+        return repeating(attempt, isRunning).thenApply(answer -> {
+            boolean isCollected =
+                    answer instanceof EngineAnswer.Refused refused && refused.code() == RefusalCode.JOB_NOT_FOUND;
+            // An attempt with an unknown outcome may have canceled the task that has been collected since.
+            EngineAnswer decisive = isCollected ? unknown.get() : answer;
+            return decisive != null && decisive.orElseThrow().version() >= 0;
+        });
     }
 }

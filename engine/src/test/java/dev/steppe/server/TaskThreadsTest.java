@@ -3,11 +3,14 @@ package dev.steppe.server;
 import static dev.steppe.api.PayloadCodec.TEXT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
+import dev.steppe.api.NotAcceptedException;
 import dev.steppe.api.PayloadCodec;
 import dev.steppe.api.SessionRequest;
 import dev.steppe.api.TaskHandler;
@@ -21,12 +24,14 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.waiting.Eventually;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -217,5 +222,22 @@ final class TaskThreadsTest {
                 .join();
 
         assertEquals(answers.get(isRunning ? 2 : 0), last);
+    }
+
+    @Test
+    void cancelFailsIfItsTaskIsCollectedAfterAnAttemptWithAnUnknownOutcome() {
+        EngineAnswer collected = new EngineAnswer.Refused("no such job", RefusalCode.JOB_NOT_FOUND);
+        assertFalse(cancelWith(collected).join());
+
+        CompletableFuture<Boolean> inDoubt = cancelWith(new EngineAnswer.Unknown("the leader has changed"), collected);
+
+        assertInstanceOf(
+                NotAcceptedException.class,
+                assertThrows(CompletionException.class, inDoubt::join).getCause());
+    }
+
+    private static CompletableFuture<Boolean> cancelWith(EngineAnswer... responses) {
+        Iterator<EngineAnswer> next = List.of(responses).iterator();
+        return EmbeddedTasks.cancel(() -> CompletableFuture.completedFuture(next.next()), () -> true);
     }
 }

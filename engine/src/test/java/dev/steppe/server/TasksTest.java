@@ -52,7 +52,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -506,6 +508,41 @@ final class TasksTest {
                     isCanceled ? State.CANCELED : State.WAITING, status(behind).state(), "step " + stepCount);
         }
         assertEquals(Set.of(false, true), answers);
+    }
+
+    /** The stop races with the task's end, and the task is forgotten while the response waits for its thread. */
+    @Test
+    void cancelAnswersWhatWasStoredAlthoughTheTaskIsForgotten() {
+        Set<State> ends = new TreeSet<>();
+        for (int stepCount = 0; stepCount < 4; stepCount++) {
+            List<Runnable> delayed = new ArrayList<>();
+            AtomicReference<Executor> callbacks = new AtomicReference<>(Runnable::run);
+            reopen(EngineConfig.builder()
+                    .inMemory()
+                    .callbacks(step -> callbacks.get().execute(step)));
+            start(worker("n1").executor(queued::add).handle(SHOUT, (word, task) -> word));
+            TaskId<String> id = submit(SHOUT.request("raced"));
+            queued.remove().run();
+            IntStream.range(0, stepCount).forEach(_ -> manual.engine.doWork());
+
+            CompletableFuture<Boolean> answer = tasks().cancel(id);
+            callbacks.set(delayed::add);
+            manual.engine.runUntilIdle();
+            callbacks.set(Runnable::run);
+            manual.pass(HOUR_MS);
+            State end = status(id).state();
+            collect();
+            manual.pass(100 * HOUR_MS);
+            collect();
+            assertEquals(Optional.empty(), now(tasks().status(id)));
+            if (!answer.isDone()) {
+                ends.add(end);
+            }
+            delayed.forEach(Runnable::run);
+
+            assertEquals(end == State.CANCELED, now(answer), "step " + stepCount);
+        }
+        assertEquals(Set.of(State.SUCCEEDED, State.CANCELED), ends);
     }
 
     @Test
