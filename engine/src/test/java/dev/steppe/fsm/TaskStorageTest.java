@@ -1,6 +1,7 @@
 package dev.steppe.fsm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -10,6 +11,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
 import dev.steppe.leader.retention.ReportTrimmer;
 import dev.steppe.model.field.Fields;
@@ -42,6 +44,9 @@ import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the log and the state hold of a job with a handler. No leader runs. The hexadecimal bytes never change. */
 final class TaskStorageTest {
@@ -49,7 +54,7 @@ final class TaskStorageTest {
     private static final Job TASK = task("task");
     private static final Opaque RESULT = Opaque.of("42");
 
-    private final FsmWorld world = new FsmWorld();
+    private FsmWorld world = new FsmWorld();
 
     @BeforeEach
     void register() {
@@ -97,6 +102,56 @@ final class TaskStorageTest {
         assertEquals(new TaskEnd(1, RESULT), TaskEnd.of(row));
         assertTrue(RunOutcomes.isSuccess(row));
         assertEquals(Fields.NONE, world.view().allocationFields(id));
+    }
+
+    @Test
+    void aTaskThatSucceedsAfterItsStopIsStopped() {
+        assertEquals(Progress.Outcome.STOPPED, outcomeOfSuccessAfterStop(TASK));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void aJobThatSucceedsAfterItsStopHasSucceeded(int level) {
+        useLevel(level);
+
+        assertEquals(Progress.Outcome.SUCCEEDED, outcomeOfSuccessAfterStop(PLAIN));
+    }
+
+    /** No plan has stopped the allocation when its end arrives. */
+    private Progress.Outcome outcomeOfSuccessAfterStop(Job job) {
+        AllocationId id = place(job);
+        world.apply(new Command.StopJob(job.key()), CommandOutcome.JobRegistered.class);
+        world.apply(report(ReportItem.ended(id, Outcome.SUCCEEDED)));
+        return RunOutcomes.valueOf(outcomeIn(world.view(), job)).outcome();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SUCCEEDED", "FAILED"})
+    void theStopOfAFinishedTaskHasNoVersion(Outcome end) {
+        world.apply(report(ReportItem.ended(place(TASK), end).with(ReportItem.PERMANENT, end == Outcome.FAILED)));
+
+        assertInstanceOf(CommandOutcome.Done.class, world.apply(new Command.StopJob(TASK.key())));
+    }
+
+    @Test
+    void theRepeatedStopOfACanceledTaskHasItsVersion() {
+        outcomeOfSuccessAfterStop(TASK);
+
+        assertInstanceOf(CommandOutcome.JobRegistered.class, world.apply(new Command.StopJob(TASK.key())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void theStopOfAFinishedJobHasItsVersion(int level) {
+        useLevel(level);
+        world.apply(report(ReportItem.ended(place(PLAIN), Outcome.SUCCEEDED)));
+
+        assertInstanceOf(CommandOutcome.JobRegistered.class, world.apply(new Command.StopJob(PLAIN.key())));
+    }
+
+    private void useLevel(int level) {
+        world = FsmWorld.atLevel(level);
+        register();
     }
 
     @Test

@@ -167,6 +167,21 @@ final class EvictionsTest {
         assertEquals(2, fleet.live("urgent").size());
     }
 
+    /** Servers of release 1.1 refuse this plan, and so must every server that replays their log. */
+    @Test
+    void belowLevel5TheVictimsOfAGangCountForItsDistinctHosts() throws OperatingFault {
+        fleet.close();
+        fleet = new SteppedFleet(1, 4);
+        fleet.nodes(2, 8, 0);
+        fleet.submit(gang(batch("gang", 20, 2, 8)));
+
+        fleet.submit(
+                gang(batch("urgent", 90, 2, 8)).withConstraints(List.of(new Constraint("", "distinct_hosts", "true"))));
+
+        assertEquals(List.of(), fleet.evicted());
+        assertEquals(List.of(), fleet.live("urgent"));
+    }
+
     @Test
     void gangIsAsImportantAsItsMostImportantMember() {
         fleet.nodes(2, 8, 0);

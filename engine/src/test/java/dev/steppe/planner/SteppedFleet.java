@@ -9,6 +9,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -42,7 +43,14 @@ public final class SteppedFleet implements AutoCloseable {
     final SteppedRegion region;
 
     SteppedFleet(int plannerCount) throws OperatingFault {
-        region = SteppedRegion.builder().racingPlanners(plannerCount).open();
+        this(plannerCount, ApplyRule.NEWEST_LEVEL);
+    }
+
+    SteppedFleet(int plannerCount, int level) throws OperatingFault {
+        region = SteppedRegion.builder()
+                .racingPlanners(plannerCount)
+                .maxLevel(level)
+                .open();
         allowPreemption(true);
     }
 
