@@ -365,7 +365,10 @@ public final class MoveRunner {
             for (int count = 0; count < DUE_MAX && readCount < readsMax && !due.isEmpty(); count++) {
                 examine(due.first());
             }
-            if (isSweep || (mayKeptRoomBeUsed && !moves.keeping.isEmpty() && isServed(moves.keeping.last()))) {
+            if (isSweep
+                    || (mayKeptRoomBeUsed
+                            && !moves.keeping.isEmpty()
+                            && keepsNeedlessRoom(moves.keeping.last(), new HashMap<>()))) {
                 releaseKeptRoom();
             }
             mayKeptRoomBeUsed = false;
@@ -668,20 +671,20 @@ public final class MoveRunner {
         private void releaseKeptRoom() {
             Map<JobKey, Boolean> served = new HashMap<>(); // look-up only
             for (TrackedMove tracked : List.copyOf(moves.keeping)) {
-                JobKey roomFor = tracked.move().terms().roomFor();
-                if (roomFor == null
-                        || (isIdle(tracked.source) && !EndingWork.delays(roomFor, tracked.source.id, view))
-                        || served.computeIfAbsent(roomFor, _ -> isServed(tracked))) {
+                if (keepsNeedlessRoom(tracked, served)) {
                     propose(Step.RELEASE, tracked, NO_REASON, tracked.move().holdingRoom(false));
                 }
             }
         }
 
-        /** Whether no job needs the room that the move keeps. */
-        private boolean isServed(TrackedMove tracked) {
+        /** Whether no job needs the room that the move keeps; {@code served} caches the verdict on each job. */
+        private boolean keepsNeedlessRoom(TrackedMove tracked, Map<JobKey, Boolean> served) {
             JobKey roomFor = tracked.move().terms().roomFor();
             return roomFor == null
-                    || KeptRoomWatcher.isServed(roomFor, tracked.move().requestIndex(), view, nowMs);
+                    || (isIdle(tracked.source) && !EndingWork.delays(roomFor, tracked.source.id, view))
+                    || served.computeIfAbsent(
+                            roomFor,
+                            job -> KeptRoomWatcher.isServed(job, tracked.move().requestIndex(), view, nowMs));
         }
 
         private void skip(TrackedMove tracked, CodedReason reason) {

@@ -145,7 +145,7 @@ final class RetryHoldTest {
         region.submit(Job.of("rival", web).withPriority(90), small("first", 1));
 
         region.submit(ManualEngine.batch("wide", 1, kind.needing(2)));
-        region.pass(MINUTE_MS); // It counts on the end of services only at first.
+        region.pass(MINUTE_MS); // A waiting job counts on the end of services only at first.
 
         var wide = region.engine.queue().of(JobKey.of("wide")).orElseThrow();
         assertEquals(List.of("a"), wide.reserved().nodeIds());
