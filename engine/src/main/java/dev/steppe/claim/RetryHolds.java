@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A hold binds the jobs behind its position, whatever the shares say. In return, their claims do not bind the holder
  * where it keeps room, or both would wait for each other. A reservation behind a hold plans as if the retry were
  * running already.
+ *
+ * <p>A task whose handler is still stopping has a hold too, whose position is ahead of every job.
  */
 public final class RetryHolds {
     /** No job keeps room. */

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * what the allocations of a node or job have in common.
  *
  * <p>New allocations get a node's memory and shares of devices in the order of their placement. If a waiting successor
- * is stopped, its replacement may wait instead.
+ * is stopped, its replacement may wait instead. The same holds for processors and disk beside a task with a handler,
+ * which no worker can kill.
  *
  * <p>Servers enforce the order by withholding an allocation from its client, because a predecessor may be on another
  * node, and so that clients need not know the rule. That costs the client one more request after the wait. A client
@@ -244,7 +245,7 @@ public final class StartOrder {
     private boolean fitsBeside(int ordinal, List<Allocation> rows) {
         long spareMb = view.freeMemoryMb(ordinal);
         for (Allocation row : rows) {
-            if (!row.held().devices().isEmpty() || !row.held().amounts().equals(NamedAmounts.NONE)) {
+            if (!row.held().devices().isEmpty() || !row.held().amounts().equals(NamedAmounts.NONE) || hasHandler(row)) {
                 return false;
             }
             spareMb -= row.resources().memoryMb();
@@ -252,7 +253,15 @@ public final class StartOrder {
         return spareMb >= 0 && view.freeAmounts(ordinal).covers(NamedAmounts.NONE);
     }
 
-    /** The new allocations whose memory, named amounts or share of a device do not fit beside {@code awaited}. */
+    private boolean hasHandler(Allocation row) {
+        JobVersion version = versionOf(row, view);
+        return version != null && version.spec().hasHandler();
+    }
+
+    /**
+     * The new allocations whose memory, named amounts or share of a device do not fit beside {@code awaited}, or whose
+     * processors or disk do not fit beside the handlers among them.
+     */
     private Set<AllocationId> lacking(int ordinal, List<Allocation> awaited) {
         ToLongFunction<Allocation> memoryMb = row -> row.resources().memoryMb();
         long spareMb = view.freeMemoryMb(ordinal) - sum(awaited, memoryMb);
@@ -264,8 +273,10 @@ public final class StartOrder {
                 .toList();
         NamedAmounts amounts =
                 awaited.stream().map(row -> row.held().amounts()).reduce(NamedAmounts.NONE, NamedAmounts::plus);
+        List<Allocation> handlers = awaited.stream().filter(this::hasHandler).toList();
         if (awaited.isEmpty()
                 || (spareMb >= 0
+                        && handlers.isEmpty()
                         && devices.isEmpty()
                         && view.freeAmounts(ordinal).covers(amounts))) {
             return Set.of();
@@ -275,6 +286,12 @@ public final class StartOrder {
                 live.stream().filter(row -> !row.isReported()).toList();
         Set<AllocationId> lacking = new HashSet<>(); // look-up only
         addLacking(unstarted, awaited, memoryMb, spareMb, lacking);
+        if (!handlers.isEmpty()) {
+            ToLongFunction<Allocation> cpuMhz = row -> row.resources().cpuMhz();
+            ToLongFunction<Allocation> diskMb = row -> row.resources().diskMb();
+            addLacking(unstarted, handlers, cpuMhz, view.freeCpuMhz(ordinal) - sum(handlers, cpuMhz), lacking);
+            addLacking(unstarted, handlers, diskMb, view.freeDiskMb(ordinal) - sum(handlers, diskMb), lacking);
+        }
         amounts.toMap()
                 .forEach((name, held) -> addLacking(
                         unstarted,

@@ -55,6 +55,7 @@ final class RetryHoldTracker {
     private static final int JOBS_MAX = 1_024;
 
     private final Map<JobKey, JobGaps> jobs = new LinkedHashMap<>();
+    private final StoppingTasks stopping = new StoppingTasks();
     private RetryHolds holds = RetryHolds.NONE;
     private boolean hasChanged;
     private long nextEndMs = Long.MAX_VALUE;
@@ -122,6 +123,7 @@ final class RetryHoldTracker {
     /** Starts from the jobs that have an open evaluation; null = this server does not lead. */
     void reset(@Nullable StateView view) {
         jobs.clear();
+        stopping.clear();
         holds = RetryHolds.NONE;
         hasChanged = false;
         nextEndMs = Long.MAX_VALUE;
@@ -163,6 +165,7 @@ final class RetryHoldTracker {
 
     private void read(AllocationCursor row, StateView view) {
         while (row.next()) {
+            stopping.update(row, view);
             if (hasBrokenOff(row) || (!jobs.isEmpty() && jobs.containsKey(row.job()))) {
                 update(row, view);
             }
@@ -241,15 +244,15 @@ final class RetryHoldTracker {
 
     /** The first log time at which a hold ends by itself; Long.MAX_VALUE = never. */
     long nextEndMs() {
-        return nextEndMs;
+        return Math.min(nextEndMs, stopping.nextChangeMs());
     }
 
     /** The holds in the last view at log time {@code nowMs}; the same object until they may have changed. */
     RetryHolds at(StateView view, long nowMs) {
-        if (!hasChanged && nowMs < nextEndMs) {
+        boolean isDifferent = stopping.isOutdated(nowMs);
+        if (!isDifferent && !hasChanged && nowMs < nextEndMs) {
             return holds;
         }
-        boolean isDifferent = false;
         for (Map.Entry<JobKey, JobGaps> entry : jobs.entrySet()) {
             if (entry.getValue().isOutdated || entry.getValue().firstEndMs <= nowMs) {
                 isDifferent |= settle(entry.getKey(), entry.getValue(), view, nowMs);
@@ -259,7 +262,7 @@ final class RetryHoldTracker {
         nextEndMs =
                 jobs.values().stream().mapToLong(job -> job.firstEndMs).min().orElse(Long.MAX_VALUE);
         hasChanged = false;
-        holds = isDifferent ? joined() : holds;
+        holds = isDifferent ? joined(nowMs) : holds;
         return holds;
     }
 
@@ -352,7 +355,7 @@ final class RetryHoldTracker {
         return next;
     }
 
-    private RetryHolds joined() {
+    private RetryHolds joined(long nowMs) {
         Map<String, List<RetryHolds.OfNode>> byNodeId = new HashMap<>(); // its order has no effect
         List<RetryHolds.OfAccount> ofAccounts = new ArrayList<>();
         for (JobGaps job : jobs.values()) {
@@ -360,6 +363,7 @@ final class RetryHoldTracker {
                     byNodeId.computeIfAbsent(nodeId, _ -> new ArrayList<>(1)).add(hold));
             ofAccounts.addAll(job.ofAccounts);
         }
+        stopping.addHolds(byNodeId, nowMs);
         return byNodeId.isEmpty() ? RetryHolds.NONE : new RetryHolds(byNodeId, ofAccounts);
     }
 }
