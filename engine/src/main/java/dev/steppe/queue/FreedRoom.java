@@ -61,7 +61,8 @@ public record FreedRoom(
             }
             JobKey job = row.job();
             if (!row.held().withLimits(NamedAmounts.NONE).isNone()
-                    || (items.get(i).client() != ClientStatus.COMPLETE && RetryHoldTracker.keepsRoom(view.job(job)))) {
+                    || (items.get(i).client() != ClientStatus.COMPLETE
+                            && RetryHoldTracker.mayLeaveGap(items.get(i), view.job(job)))) {
                 return null;
             }
             sum = sum.plus(NodeAmounts.of(row.resources(), row.held()));

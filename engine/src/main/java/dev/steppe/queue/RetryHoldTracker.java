@@ -5,12 +5,14 @@ import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.claim.QuotaClaim;
 import dev.steppe.claim.RetryHolds;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Outcome;
@@ -43,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a member of a gang fails at 9:00, and the plan that stops the others schedules an evaluation for
  * 9:01. The gang keeps the room of all members until it is placed, or until 9:10. With an evaluation for 9:30 it keeps
  * nothing.
+ *
+ * <p>A task with a handler keeps its room only while it rejoins the queue: after a loss, or after a failure that is
+ * retried without delay, until its evaluation has placed it or is blocked.
  */
 final class RetryHoldTracker {
     /** Outlasts the usual delays and the reboot of a node. A longer wait is left to reservations, which backfill. */
@@ -93,15 +98,26 @@ final class RetryHoldTracker {
         }
         Job job = version.spec();
         return !job.type().isOnEveryNode()
-                && !job.hasHandler()
+                && !job.holdsTasks()
                 && (job.type() != JobType.BATCH || job.isGang() || job.totalCount() < ARRAY_MIN);
+    }
+
+    /** Whether this end of an allocation of the job may leave a gap. */
+    static boolean mayLeaveGap(ReportItem end, @Nullable JobVersion version) {
+        if (version == null || !keepsRoom(version)) {
+            return false;
+        } else if (!version.spec().hasHandler() || end.ending() == Outcome.LOST) {
+            return true;
+        }
+        Reschedule retries = version.spec().groups().getFirst().policies().reschedule();
+        return retries.attempts() > 0 && retries.delayMs() == 0;
     }
 
     /** Whether batch work waits to replace what has failed or was lost, and so has had its turn. */
     static boolean resumes(Evaluation blocked, StateView view) {
         JobVersion job =
                 blocked.type() != JobType.BATCH || view.isUnplaced(blocked.job()) ? null : view.job(blocked.job());
-        if (job == null || !keepsRoom(job)) {
+        if (job == null || !keepsRoom(job) || job.spec().hasHandler()) {
             return false;
         }
         for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
@@ -209,11 +225,16 @@ final class RetryHoldTracker {
         long endedMs = before != null
                 ? before.endedMs
                 : Math.min(Rescheduling.failedAtMs(row), row.history().modifyTimeMs());
-        // A lost allocation by itself is replaced at once.
+        boolean isTask = job.spec().hasHandler();
+        // A lost allocation by itself is replaced at once. An overdue task has the hold of a stopping task.
+        boolean needsNoHold = isTask
+                ? row.status().overdue()
+                : row.status().endedAs(Outcome.LOST) && !job.spec().isGang();
+        long byMs = isTask ? Rescheduling.failedAtMs(row) + 1 : endedMs + HOLD_MAX_MS;
         if (group == null
                 || endedMs + HOLD_MAX_MS <= view.logTimeMs()
-                || (row.status().endedAs(Outcome.LOST) && !job.spec().isGang())
-                || !isToBeReplaced(row, job, endedMs + HOLD_MAX_MS, view)) {
+                || needsNoHold
+                || !isToBeReplaced(row, job, byMs, view)) {
             return null;
         }
         List<Integer> ports = NodeAmounts.of(group).staticPorts();
@@ -269,7 +290,8 @@ final class RetryHoldTracker {
     /** Recomputes the holds of the job, and returns whether they have changed. */
     private static boolean settle(JobKey key, JobGaps job, StateView view, long nowMs) {
         JobVersion version = view.job(key);
-        boolean keepsRoom = keepsRoom(version);
+        boolean hasRejoined = version != null && version.spec().hasHandler() && view.blockedEvaluationOf(key) != null;
+        boolean keepsRoom = keepsRoom(version) && !hasRejoined;
         job.gaps.entrySet().removeIf(gap -> {
             AllocationCursor row = view.cursorAt(gap.getKey());
             return version == null

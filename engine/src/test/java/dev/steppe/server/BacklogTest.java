@@ -34,6 +34,7 @@ import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.WorkerSessions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -638,8 +639,81 @@ final class BacklogTest {
 
         endAll();
 
-        // The entry that stores the failure has already handed the room on.
-        assertEquals(List.of("flaky", "1", "flaky", "2", "3", "4"), ran);
+        assertEquals(List.of("flaky", "flaky", "1", "2", "3", "4"), ran);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailureWithoutAnImmediateRetryHandsItsRoomOn(boolean isRetried) {
+        startWorker(1);
+        RetryPolicy retries = RetryPolicy.fixed(isRetried ? 1 : 0, Duration.ofSeconds(isRetried ? 5 : 0));
+        List<TaskId<String>> ids = submit(ECHO.withRetries(retries), List.of("flaky", "1", "2"));
+        long index = state().index();
+
+        endOne();
+
+        assertEquals(index + 1, allocationsOf(ids.get(1)).getFirst().createIndex());
+    }
+
+    @Test
+    void aTaskKeepsNoRoomDuringTheDelayOfItsRetry() {
+        startWorker(1);
+        submit(ECHO.withRetries(RetryPolicy.fixed(1, Duration.ofSeconds(5))), List.of("flaky"));
+        endOne();
+
+        submit(ECHO, List.of("later"));
+        endAll();
+
+        assertEquals(List.of("flaky", "later"), ran);
+    }
+
+    private List<Allocation> allocationsOf(TaskId<String> id) {
+        return state().allocationsOfJob(TaskJobs.keyOf("default", id));
+    }
+
+    @Test
+    void aTaskThatIsLostOnItsNodeGoesBeforeTheRestOfItsBacklog() {
+        startWorker(1);
+        List<TaskId<String>> ids = submit(ECHO, words(0, 3));
+        String session = WorkerSessions.TABLE.stored(state(), "n1").value().text();
+        WorkReport loss = WorkReport.ended(allocationsOf(ids.get(0)).getFirst().id(), Allocation.Outcome.LOST, "");
+
+        now(manual.engine.exchange(SessionRequest.builder("n1", session)
+                .index(state().index())
+                .reports(List.of(loss))
+                .build()));
+
+        assertEquals(2, allocationsOf(ids.get(0)).size());
+        assertEquals(List.of(), allocationsOf(ids.get(1)));
+    }
+
+    @Test
+    void theTasksOfARestartedWorkerGoBeforeTheRestOfTheirBacklog() {
+        startWorker(2);
+        submit(ECHO, words(0, 6));
+        started.clear();
+
+        startWorker(2);
+        endAll();
+
+        assertEquals(words(0, 6), ran);
+    }
+
+    @Test
+    void aLostTaskThatFindsNoNodeKeepsNoLimit() {
+        manual.must(manual.engine.putLimit("licences", 1));
+        TaskType<String, String> licensed = ECHO.withLimit("licences", 1);
+        startWorker(2);
+        submit(licensed.withResources(Resources.cores(2).memoryMib(64)), List.of("wide"));
+        TaskId<String> narrow = submit(licensed, List.of("narrow")).getFirst();
+        manual.must(manual.engine.setEligibility("n1", NodeRow.Eligibility.INELIGIBLE));
+        Worker.builder(Node.of("small", "dc1", Resources.cores(1).memoryGib(1)), manual.engine)
+                .handle(ECHO, (word, task) -> word)
+                .start();
+
+        startWorker(2);
+
+        assertEquals(State.SUCCEEDED, now(tasks().status(narrow)).orElseThrow().state());
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.EngineConfig;
+import dev.steppe.api.RetryPolicy;
 import dev.steppe.api.TaskId;
 import dev.steppe.api.TaskStatus.State;
 import dev.steppe.api.TaskType;
@@ -139,6 +140,15 @@ final class StubbornHandlerTest {
     }
 
     @Test
+    void anOverdueTaskWithARetryKeepsItsRoomOnlyOnce() {
+        startWorker("n1", 2);
+        runStubborn(ECHO.withTimeLimit(Duration.ofSeconds(30)).withRetries(RetryPolicy.fixed(1, Duration.ZERO)));
+        passMinutes(1);
+
+        assertEquals(State.RUNNING, stateOf(submit(ECHO, "next")));
+    }
+
+    @Test
     void aNewLeaderKeepsItsRoom() {
         startWorker("n1", 1);
         cancel(runStubborn(ECHO));
@@ -153,7 +163,8 @@ final class StubbornHandlerTest {
     @ParameterizedTest
     @CsvSource({"0, n2", "2, n1"})
     void aReservationCountsOnItsReturnOnlyForAMinute(int minuteCount, String nodeOfSmall) {
-        TaskType<String, String> bulky = ECHO.withResources(Resources.cores(1).memoryMib(64).diskGib(3));
+        TaskType<String, String> bulky =
+                ECHO.withResources(Resources.cores(1).memoryMib(64).diskGib(3));
         startWorker("n1", 2);
         TaskId<String> stubborn = runStubborn(bulky);
         startWorker("n2", 2);
@@ -164,7 +175,9 @@ final class StubbornHandlerTest {
 
         TaskId<String> small = submit(ECHO, "small");
 
-        assertEquals(List.of(nodeOfSmall), manual.nodesOf(TaskJobs.keyOf("default", small).id()));
+        assertEquals(
+                List.of(nodeOfSmall),
+                manual.nodesOf(TaskJobs.keyOf("default", small).id()));
     }
 
     /** The small task that has preempted it is placed at once, and so is the next task in the rest of its room. */
