@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A hold binds the jobs behind its position, whatever the shares say. In return, their claims do not bind the holder
  * where it keeps room, or both would wait for each other. A reservation behind a hold plans as if the retry were
- * running already.
+ * running already. So does a reservation at the same position, which jobs of one log entry may have: its job may take
+ * the room, but cannot keep the retry from it.
  *
  * <p>A task whose handler is still stopping has a hold too, whose position is ahead of every job.
  */
@@ -116,6 +117,26 @@ public final class RetryHolds {
                 ? ofAccounts
                 : ofAccounts.stream()
                         .filter(hold -> hold.binds(job, position, quota))
+                        .toList();
+    }
+
+    /** The holds on the node whose retries a reservation at {@code position} cannot keep off. */
+    public List<OfNode> expectedBy(JobKey job, QueuePosition position, int ordinal, StateView view) {
+        List<OfNode> holds = on(ordinal, view);
+        return holds.isEmpty()
+                ? holds
+                : holds.stream()
+                        .filter(hold -> !position.isBefore(hold.position) && !hold.job.equals(job))
+                        .toList();
+    }
+
+    /** The holds on a quota, or on the limits, whose retries a reservation at {@code position} cannot keep off. */
+    public List<OfAccount> expectedBy(JobKey job, QueuePosition position, String quota) {
+        return ofAccounts.isEmpty()
+                ? ofAccounts
+                : ofAccounts.stream()
+                        .filter(hold ->
+                                hold.quota.equals(quota) && !position.isBefore(hold.position) && !hold.job.equals(job))
                         .toList();
     }
 

@@ -161,6 +161,13 @@ final class Account {
                 : owner.retries().binding(waiter.job, waiter.position, id.claimName());
     }
 
+    /** The holds on this account that count as running retries in the waiter's reservation. */
+    List<RetryHolds.OfAccount> retriesExpectedBy(Waiter waiter) {
+        return kept.isEmpty() || !RetryHolds.bind(waiter.row.type())
+                ? List.of()
+                : owner.retries().expectedBy(waiter.job, waiter.position, id.claimName());
+    }
+
     /** Grows with each change of its usage or its claims. */
     long version() {
         return version;

@@ -133,11 +133,11 @@ final class Holders implements Iterable<Candidate> {
         onSooner(ordinal);
     }
 
-    /** The retry holds on the node have changed. Each holder of the node that a hold binds has to search again. */
+    /** The retry holds on the node have changed. Each holder of the node that expects a retry has to search again. */
     void onRetryHold(int ordinal) {
         for (Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = holderOf(reservation);
-            if (!parts.holdsAgainst(holder.waiter, ordinal).isEmpty()) {
+            if (!parts.retriesExpectedBy(holder.waiter, ordinal).isEmpty()) {
                 mark(holder, Urgency.MUST_SEARCH);
             }
         }

@@ -26,4 +26,11 @@ record QueueParts(
                 ? claims.retries().binding(waiter.job, waiter.position, ordinal, view())
                 : List.of();
     }
+
+    /** The holds on the node that count as running retries in the waiter's reservation. */
+    List<RetryHolds.OfNode> retriesExpectedBy(Waiter waiter, int ordinal) {
+        return RetryHolds.bind(waiter.row.type())
+                ? claims.retries().expectedBy(waiter.job, waiter.position, ordinal, view())
+                : List.of();
+    }
 }

@@ -211,7 +211,7 @@ final class SlotSearch {
     private boolean isHeldByOthers(int ordinal, List<Reservation> ahead) {
         int ownCount = horizon.previous().held(ordinal) != null ? 1 : 0;
         return parts.calendar().isHeld(ordinal)
-                || !parts.holdsAgainst(demand.waiter, ordinal).isEmpty()
+                || !parts.retriesExpectedBy(demand.waiter, ordinal).isEmpty()
                 || parts.claims().reservationsOn(ordinal).size() > ahead.size() + ownCount;
     }
 

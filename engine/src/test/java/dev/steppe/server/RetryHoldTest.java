@@ -285,6 +285,58 @@ final class RetryHoldTest {
     }
 
     @Test
+    void aJobReservesAnotherNodeThanOneThatARetryOfItsSubmissionKeeps() {
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
+        kind.provide(region, "a");
+        region.register(Node.of(
+                "b", "dc1", region.engine.view().node("a").orElseThrow().node().capacity()));
+        region.submit(on("a", small("long", 1)), on("b", ManualEngine.batch("first", 2, kind.needing(2))));
+        submitTogether(
+                ManualEngine.batch("all", 1, kind.needing(4)), Job.batch("train", group(1, 1, 5 * MINUTE_MS)));
+        failOne();
+        region.submit(on("b", small("sweep", 9)).withPriority(40));
+
+        for (Allocation row : List.copyOf(region.live("first"))) {
+            region.report(List.of(row), AllocationReport::complete);
+        }
+
+        assertEquals(List.of("b"), region.nodesOf("all"));
+    }
+
+    @Test
+    void aJobHoldsNoNodeWhileARetryOfItsSubmissionKeepsItsLimit() {
+        kind = Scarce.LIMIT;
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
+        region.must(region.engine.setReservation(new ReservationConfig(MINUTE_MS, true)));
+        kind.provide(region, "a", "b");
+        region.submit(on("b", ManualEngine.batch("first", 1, Task.of("t", "exec", 8_000, 100))));
+        submitTogether(on("b", small("sweep", 1)), Job.batch("train", group(1, 4, 5 * MINUTE_MS)));
+        failOne();
+
+        region.pass(2 * MINUTE_MS);
+
+        var sweep = region.engine.queue().of(JobKey.of("sweep")).orElseThrow();
+        assertEquals(List.of(), sweep.reserved().nodeIds());
+    }
+
+    @Test
+    void twoRetriesOfOneSubmissionDoNotWaitForEachOther() {
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
+        kind.provide(region, "a");
+        submitTogether(Job.batch("sweep", group(1, 2, DELAY_MS)), Job.batch("train", group(1, 2, DELAY_MS)));
+        failOne();
+        region.report(region.live("sweep"), id -> AllocationReport.failed(id, "exit 1"));
+        region.submit(small("urgent", 2).withPriority(51));
+
+        region.pass(MINUTE_MS);
+        assertEquals(1, region.live("train").size() + region.live("sweep").size());
+    }
+
+    private void submitTogether(Job... jobs) {
+        region.done(region.engine.submitAll(List.of(jobs)));
+    }
+
+    @Test
     void aJobThatAwaitsARetryLetsOthersBackfillUntilItsEarliestStart() {
         region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
         kind.provide(region, "a");
