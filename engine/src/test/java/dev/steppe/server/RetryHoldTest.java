@@ -576,6 +576,27 @@ final class RetryHoldTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewVersionOfLostWorkWaitsForItsTurnAgain(boolean isEdited) {
+        region.must(region.engine.setReservation(new ReservationConfig(120 * MINUTE_MS, true)));
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 3, DELAY_MS)));
+        region.register(Node.of(
+                "b", "dc1", region.engine.view().node("a").orElseThrow().node().capacity()));
+        region.submit(on("b", small("first", 4)), on("b", small("sweep", 9)));
+        region.must(region.engine.down("a"));
+        if (isEdited) {
+            region.submit(Job.batch("train", group(1, 4, DELAY_MS)));
+        }
+
+        for (Allocation row : List.copyOf(region.live("first"))) {
+            region.report(List.of(row), AllocationReport::complete);
+        }
+
+        assertLive(isEdited ? 0 : 1, isEdited ? 4 : 1);
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"CPU", "LIMIT"})
     void aSmallerShareDoesNotTakeTheRoomOfAMember(Scarce scarce) {
         kind = scarce;
