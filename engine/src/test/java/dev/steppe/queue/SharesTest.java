@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
@@ -17,6 +18,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.quota.QuotaLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -121,6 +123,31 @@ final class SharesTest {
         endOneOn("n1");
 
         assertEquals(2, world.view().allocationsOfJob(new JobKey("a", "first")).size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void aJobThatWaitsForOtherNodesGivesItsNamespaceNoTurn(boolean isOlder, boolean isInOtherPool) {
+        weigh(1, 1);
+        world.reserve(new ReservationConfig(0, true));
+        String pool = isInOtherPool ? "own" : "default";
+        if (isInOtherPool) { // A quota joins the pools.
+            world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.NONE), Command.ANY_INDEX));
+            world.write(Quota.ASSIGNMENTS.put("b", "q", Command.ANY_INDEX));
+        }
+        world.register(node("x", 4), node("y", 1).toBuilder().nodePool(pool).build());
+        world.run(on("y", "a", batch("on-y", 1, 1).withNodePool(pool)), on("x", "b", batch("busy", 4, 1)));
+        Job elsewhere = on("y", "b", batch("elsewhere", 1, 1).withNodePool(pool));
+        Job small = on("x", "b", batch("small", 9, 1));
+        world.run(isOlder ? elsewhere : small, isOlder ? small : elsewhere, on("x", "a", batch("wide", 1, 4)));
+
+        IntStream.range(0, 4).forEach(_ -> endOneOn("x"));
+
+        assertEquals(Set.of("on-y", "wide"), world.running());
+    }
+
+    private static Job on(String nodeId, String namespace, Job job) {
+        return in(namespace, job.withConstraints(List.of(new Constraint("${node.unique.id}", "=", nodeId))));
     }
 
     private static Job serviceOfA(String id, int count, int cores) {
