@@ -20,8 +20,16 @@ final class Candidate {
     final Competitors.Line line;
     /** Log time from which it holds against later jobs; Long.MAX_VALUE = never. */
     final long dueMs;
+    /** Log time from which it {@link #isOldGang}; Long.MAX_VALUE = never. */
+    private final long longWaitMs;
 
     boolean isDue;
+    /**
+     * Whether it is a gang that has waited for long and is not due yet. It reserves even without a job to keep off,
+     * since such a job may come while {@linkplain ReservationPlanner#NODE_WAIT_MS a node is away}, when the gang would
+     * find no slots.
+     */
+    boolean isOldGang;
     /** Whether it is in the order of the pass. Its booking may be empty. */
     boolean isHolder;
     /** Whether nothing could come free for it at its last search. */
@@ -39,10 +47,11 @@ final class Candidate {
 
     final List<BookingDraft.Placed> placed = new ArrayList<>(0);
 
-    Candidate(Waiter waiter, Competitors competitors, long dueMs, boolean hasShares) {
+    Candidate(Waiter waiter, Competitors competitors, long dueMs, long longWaitMs, boolean hasShares) {
         this.waiter = waiter;
         this.competitors = competitors;
         this.dueMs = dueMs;
+        this.longWaitMs = longWaitMs;
         lane = waiter.demands.getFirst().lane;
         line = competitors.join(waiter);
         wantedCount = waiter.allocationCount();
@@ -57,9 +66,14 @@ final class Candidate {
         return waiter.job.namespace();
     }
 
+    /** The log time at which it next becomes an old gang, or due; Long.MAX_VALUE = never. */
+    long nextStageMs() {
+        return isDue ? Long.MAX_VALUE : isOldGang ? dueMs : Math.min(dueMs, longWaitMs);
+    }
+
     /** Whether it may hold against a job by its wait or its priority. */
     boolean outranks(int lowestPriority) {
-        return isDue || waiter.position.priority() > lowestPriority;
+        return isDue || isOldGang || waiter.position.priority() > lowestPriority;
     }
 
     /** Whether its booking has nodes or accounts. */

@@ -168,11 +168,6 @@ final class CapacityMatcher {
                 : NodeAmounts.NONE;
     }
 
-    /** See {@link ReservationTracker#beforeOutage}; call it before {@link #onView}. */
-    void beforeOutage() {
-        reservations.beforeOutage(nowMs);
-    }
-
     void onView(StateView before, StateView after) {
         BitSet renumbered = FreedNodes.renumbered(before, after);
         List<Waiter> displaced = withdrawGrantsOn(renumbered);

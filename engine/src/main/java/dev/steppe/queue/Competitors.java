@@ -37,6 +37,7 @@ final class Competitors {
         final List<Account> accounts;
         final TreeSet<Candidate> all = new TreeSet<>(Candidate.BY_POSITION);
         final TreeSet<Candidate> due = new TreeSet<>(Candidate.BY_POSITION);
+        final TreeSet<Candidate> oldGangs = new TreeSet<>(Candidate.BY_POSITION);
         private final List<Object> key;
         private int waiterCount;
 
@@ -48,16 +49,17 @@ final class Competitors {
         /** Returns whether the candidate may get to reserve: if the one before it does not, it will not either. */
         boolean add(Candidate candidate) {
             all.add(candidate);
-            if (candidate.isDue) {
-                due.add(candidate);
-            }
-            Candidate before = (candidate.isDue ? due : all).lower(candidate);
+            oldGangs.remove(candidate);
+            TreeSet<Candidate> peers = candidate.isDue ? due : candidate.isOldGang ? oldGangs : all;
+            peers.add(candidate);
+            Candidate before = peers.lower(candidate);
             return before == null || before.isHolder;
         }
 
         void remove(Candidate candidate) {
             all.remove(candidate);
             due.remove(candidate);
+            oldGangs.remove(candidate);
         }
     }
 

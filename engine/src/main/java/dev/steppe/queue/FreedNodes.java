@@ -1,7 +1,6 @@
 package dev.steppe.queue;
 
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -34,23 +33,6 @@ final class FreedNodes {
             }
         }
         return ordinals;
-    }
-
-    /** Whether a node that was ready is down or disconnected in {@code after}. */
-    static boolean hasOutage(StateView before, StateView after) {
-        if (before.nodeHash() == after.nodeHash()) {
-            return false;
-        }
-        for (int ordinal : after.journal().nodeOrdinals()) {
-            NodeRow now = ordinal < after.nodeCount() ? after.nodeAt(ordinal) : null;
-            NodeRow old = now == null || now.status() == NodeStatus.READY
-                    ? null
-                    : before.node(now.node().id());
-            if (old != null && old.status() == NodeStatus.READY) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Whether the allocation has ended, has given up its parts, or has taken a version of perhaps lower priority. */

@@ -171,9 +171,6 @@ public final class JobQueue {
         if (isIdle(after) || haveRulesChanged || (maySizesChange && !matcher.followCapacity(before, after))) {
             dropMatcher();
         } else {
-            if (!isIndexing && FreedNodes.hasOutage(before, after)) {
-                matcher.beforeOutage();
-            }
             matcher.onView(before, after);
             if (haveSettingsChanged) {
                 matcher.onWeights(settings.weights());

@@ -30,8 +30,6 @@ final class ReservationTracker {
     /** So many jobs become due in one duty cycle, the oldest first. */
     private static final int DUE_MAX = 1_024;
 
-    private static final int BELOW_ALL_PRIORITIES = 0;
-
     private final QueueSettings settings;
     private final QueueParts parts;
     private final Rivals rivals;
@@ -40,12 +38,9 @@ final class ReservationTracker {
     private final Holders holders;
     private final PlanningBudget budget = new PlanningBudget();
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only
-    private final TreeSet<Candidate> notYetDue = new TreeSet<>(
-            Comparator.comparingLong((Candidate candidate) -> candidate.dueMs).thenComparing(Candidate.BY_POSITION));
-    /** The all-at-once candidates, by the start of their wait. */
-    private final TreeSet<Candidate> gangs =
-            new TreeSet<>(Comparator.comparingLong((Candidate candidate) -> candidate.waiter.sinceMs)
-                    .thenComparingLong(candidate -> candidate.waiter.evalId));
+    /** The candidates that will gain a right by waiting, by the time of their next. */
+    private final TreeSet<Candidate> timed = new TreeSet<>(
+            Comparator.comparingLong(Candidate::nextStageMs).thenComparing(Candidate.BY_POSITION));
     /** The bookings of the earlier queue, until their jobs are read; look-up only. */
     private final Map<JobKey, Booking> earlier = new HashMap<>();
     /** Whether the earlier queue had the same view, and so the same settings and shares. */
@@ -120,11 +115,11 @@ final class ReservationTracker {
         }
         boolean hasWait = config.afterMs() != ReservationConfig.NEVER;
         long dueMs = hasWait ? waiter.sinceMs + (waiter.resumes ? 0 : config.afterMs()) : Long.MAX_VALUE;
-        Candidate candidate = new Candidate(waiter, contenders.groupOf(waiter), dueMs, rivals.hasShares());
+        long longWaitMs = config.byPriority() && waiter.isAllAtOnce()
+                ? waiter.sinceMs + BookingDraft.LONG_WAIT_MS
+                : Long.MAX_VALUE;
+        Candidate candidate = new Candidate(waiter, contenders.groupOf(waiter), dueMs, longWaitMs, rivals.hasShares());
         candidates.put(waiter.job, candidate);
-        if (waiter.isAllAtOnce()) {
-            gangs.add(candidate);
-        }
         if (rivals.add(candidate.namespace())) {
             contenders.unsettleAll();
         }
@@ -135,11 +130,7 @@ final class ReservationTracker {
         if (config.byPriority()) {
             contenders.admit(candidate);
         }
-        if (dueMs <= parts.view().logTimeMs()) {
-            onDue(candidate); // A new queue must not leave them all to its first pass.
-        } else if (hasWait) {
-            notYetDue.add(candidate);
-        }
+        advance(candidate, parts.view().logTimeMs()); // A new queue must not leave them all to its first pass.
     }
 
     private void resume(Candidate candidate, Booking booking) {
@@ -168,8 +159,7 @@ final class ReservationTracker {
         }
         contenders.remove(candidate);
         holders.remove(candidate);
-        notYetDue.remove(candidate);
-        gangs.remove(candidate);
+        timed.remove(candidate);
         if (rivals.remove(candidate.namespace())) {
             contenders.unsettleAll();
         }
@@ -188,20 +178,6 @@ final class ReservationTracker {
             budget.beginAnew();
             contenders.unsettleAll();
             holders.onLowerPriority();
-        }
-    }
-
-    /**
-     * A node is away in the next view. A gang that has had no job to keep off has no booking yet, and would find none
-     * without that node. So the waiters now reserve as if the lowest priority had come, and a gang that has waited for
-     * long {@linkplain ReservationPlanner#NODE_WAIT_MS keeps its nodes} against a job that comes during the outage.
-     */
-    void beforeOutage(long nowMs) {
-        if (planner.lowestPriority > BELOW_ALL_PRIORITIES
-                && !gangs.isEmpty()
-                && nowMs - gangs.first().waiter.sinceMs >= BookingDraft.LONG_WAIT_MS) {
-            notePriority(BELOW_ALL_PRIORITIES);
-            settle(nowMs);
         }
     }
 
@@ -295,7 +271,7 @@ final class ReservationTracker {
     void settle(long nowMs) {
         budget.beginCycle(nowMs, parts.view().nodeCount());
         for (int count = 0; count < DUE_MAX && isAnyDue(nowMs); count++) {
-            onDue(Objects.requireNonNull(notYetDue.pollFirst()));
+            advance(Objects.requireNonNull(timed.pollFirst()), nowMs);
         }
         hasMoreDue = isAnyDue(nowMs);
         if (mustReorder) {
@@ -331,14 +307,21 @@ final class ReservationTracker {
     }
 
     private boolean isAnyDue(long nowMs) {
-        return !notYetDue.isEmpty() && notYetDue.first().dueMs <= nowMs;
+        return !timed.isEmpty() && timed.first().nextStageMs() <= nowMs;
     }
 
-    private void onDue(Candidate candidate) {
-        candidate.isDue = true;
-        contenders.admit(candidate);
-        if (candidate.isHolder && !candidate.booking.search().wasDue()) {
-            holders.mark(candidate, Urgency.MUST_SEARCH);
+    /** Gives the candidate the rights of its wait until {@code nowMs}. It must not be among the {@link #timed}. */
+    private void advance(Candidate candidate, long nowMs) {
+        if (candidate.nextStageMs() <= nowMs) {
+            candidate.isDue = candidate.dueMs <= nowMs;
+            candidate.isOldGang = !candidate.isDue;
+            contenders.admit(candidate);
+            if (candidate.isDue && candidate.isHolder && !candidate.booking.search().wasDue()) {
+                holders.mark(candidate, Urgency.MUST_SEARCH);
+            }
+        }
+        if (candidate.nextStageMs() < Long.MAX_VALUE) {
+            timed.add(candidate);
         }
     }
 
@@ -350,7 +333,7 @@ final class ReservationTracker {
 
     /** See {@link JobQueue#nextDeadlineMs}. */
     long nextDeadlineMs() {
-        return Math.min(rest.deadlineMs(), notYetDue.isEmpty() ? Long.MAX_VALUE : notYetDue.first().dueMs);
+        return Math.min(rest.deadlineMs(), timed.isEmpty() ? Long.MAX_VALUE : timed.first().nextStageMs());
     }
 
     long spentUnits() {

@@ -206,10 +206,10 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
         return holders;
     }
 
-    /** Commits the command, of which the leader and the planners see nothing before their next steps. */
-    void apply(Command command) {
+    /** Commits the commands, of which the leader and the planners see nothing before their next steps. */
+    void apply(Command... commands) {
         commit();
-        region.append(command);
+        Stream.of(commands).forEach(region::append);
         commit();
     }
 

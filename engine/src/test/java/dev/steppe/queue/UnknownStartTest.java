@@ -13,6 +13,7 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -270,6 +271,46 @@ final class UnknownStartTest {
         pass(awayMinutes);
 
         assertEquals(isGivenUp, world.running().contains("small"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aGangKeepsItsNodesIfTheSettingsChangeAsOneGoesAway(boolean hasRival) {
+        world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));
+        world.register(3, 1);
+        world.run(on("n0", batch("endless", 1, 1)), gang(batch("wide", 3, 1)));
+        Job small = batch("small", 1, 1).withPriority(10);
+        if (hasRival) {
+            world.run(small);
+        }
+        pass(60);
+
+        world.apply(
+                new Command.SetNodeStatus(List.of("n2"), NodeStatus.DOWN),
+                new Command.WriteKeyValues(List.of(
+                        QueueSettings.POLICY.put("", QueuePolicy.ofMillis(MINUTE_MS, 0), Command.ANY_INDEX))));
+        world.settle();
+        world.run(small);
+        pass(4);
+
+        assertEquals(Set.of("endless"), world.running());
+    }
+
+    @Test
+    void onlyAGangThatHasWaitedForLongReservesWithoutARival() {
+        world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));
+        world.register(3, 1);
+        world.run(batch("endless", 3, 1), batch("single", 1, 1), gang(batch("wide", 3, 1)));
+        assertEquals(Set.of(), holders());
+        pass(60);
+
+        world.status(NodeStatus.DOWN, "n2");
+        world.settle();
+        world.status(NodeStatus.READY, "n2");
+        world.settle();
+        world.run(batch("later", 1, 1));
+
+        assertEquals(Set.of("wide"), holders());
     }
 
     @Test
