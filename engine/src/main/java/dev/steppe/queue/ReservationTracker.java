@@ -39,8 +39,8 @@ final class ReservationTracker {
     private final PlanningBudget budget = new PlanningBudget();
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only
     /** The candidates that will gain a right by waiting, by the time of their next. */
-    private final TreeSet<Candidate> timed = new TreeSet<>(
-            Comparator.comparingLong(Candidate::nextStageMs).thenComparing(Candidate.BY_POSITION));
+    private final TreeSet<Candidate> timed =
+            new TreeSet<>(Comparator.comparingLong(Candidate::nextStageMs).thenComparing(Candidate.BY_POSITION));
     /** The bookings of the earlier queue, until their jobs are read; look-up only. */
     private final Map<JobKey, Booking> earlier = new HashMap<>();
     /** Whether the earlier queue had the same view, and so the same settings and shares. */
@@ -316,7 +316,9 @@ final class ReservationTracker {
             candidate.isDue = candidate.dueMs <= nowMs;
             candidate.isOldGang = !candidate.isDue;
             contenders.admit(candidate);
-            if (candidate.isDue && candidate.isHolder && !candidate.booking.search().wasDue()) {
+            if (candidate.isDue
+                    && candidate.isHolder
+                    && !candidate.booking.search().wasDue()) {
                 holders.mark(candidate, Urgency.MUST_SEARCH);
             }
         }
@@ -333,7 +335,9 @@ final class ReservationTracker {
 
     /** See {@link JobQueue#nextDeadlineMs}. */
     long nextDeadlineMs() {
-        return Math.min(rest.deadlineMs(), timed.isEmpty() ? Long.MAX_VALUE : timed.first().nextStageMs());
+        return Math.min(
+                rest.deadlineMs(),
+                timed.isEmpty() ? Long.MAX_VALUE : timed.first().nextStageMs());
     }
 
     long spentUnits() {

@@ -287,8 +287,8 @@ final class UnknownStartTest {
 
         world.apply(
                 new Command.SetNodeStatus(List.of("n2"), NodeStatus.DOWN),
-                new Command.WriteKeyValues(List.of(
-                        QueueSettings.POLICY.put("", QueuePolicy.ofMillis(MINUTE_MS, 0), Command.ANY_INDEX))));
+                new Command.WriteKeyValues(
+                        List.of(QueueSettings.POLICY.put("", QueuePolicy.ofMillis(MINUTE_MS, 0), Command.ANY_INDEX))));
         world.settle();
         world.run(small);
         pass(4);

@@ -291,8 +291,7 @@ final class RetryHoldTest {
         region.register(Node.of(
                 "b", "dc1", region.engine.view().node("a").orElseThrow().node().capacity()));
         region.submit(on("a", small("long", 1)), on("b", ManualEngine.batch("first", 2, kind.needing(2))));
-        submitTogether(
-                ManualEngine.batch("all", 1, kind.needing(4)), Job.batch("train", group(1, 1, 5 * MINUTE_MS)));
+        submitTogether(ManualEngine.batch("all", 1, kind.needing(4)), Job.batch("train", group(1, 1, 5 * MINUTE_MS)));
         failOne();
         region.submit(on("b", small("sweep", 9)).withPriority(40));
 
