@@ -312,6 +312,7 @@ final class EvaluationDispatcher {
     void onHandOver(List<Heir> heirs) {
         if (catchUp() != null) {
             broker.onHandOver(heirs, nowMs);
+            sweep.onHandOver();
         }
     }
 

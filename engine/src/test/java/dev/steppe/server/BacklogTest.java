@@ -19,6 +19,8 @@ import dev.steppe.api.TaskType;
 import dev.steppe.api.WorkReport;
 import dev.steppe.api.Worker;
 import dev.steppe.backlog.Backlog;
+import dev.steppe.metrics.Metered;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.TimeLimitPolicy;
@@ -150,6 +152,26 @@ final class BacklogTest {
         for (String prefix : List.of("backlog/", "backlog-tasks/", "backlog-index/")) {
             assertEquals(List.of(), state().keyValues(prefix, "", 1));
         }
+    }
+
+    @Test
+    void sweepGivesWayToHandOversInALargeRegion() {
+        startWorker(1);
+        submit(ECHO, words(0, 1_200));
+        for (int i = 0; i < 1_100; i++) {
+            endOne();
+        }
+        ServerMeter meter = ((Metered) manual.engine).meter();
+        int sweepingCount = 0;
+
+        for (int i = 0; i < 30; i++) {
+            long rowCount = meter.sweptRowCount();
+            endOne();
+            manual.pass(2_000);
+            sweepingCount += meter.sweptRowCount() > rowCount ? 1 : 0;
+        }
+
+        assertEquals(3, sweepingCount, "a pass begins every 20 seconds, not every 2");
     }
 
     @Test
