@@ -68,7 +68,7 @@ public final class DependencyWatcher {
 
     /** Follows the view that comes directly after the last one. */
     public void published(StateView view) {
-        if (!view.journal().keys().isEmpty()) {
+        if (changesUnfinished(view.journal().keys())) {
             readUnfinished(view);
         }
         if (!view.hasGates() && awaitedBy.isEmpty()) {
@@ -90,6 +90,16 @@ public final class DependencyWatcher {
                 .mapToObj(view::evaluation)
                 .filter(Objects::nonNull)
                 .forEach(row -> note(row.job()));
+    }
+
+    private static boolean changesUnfinished(List<String> keys) {
+        for (int i = 0; i < keys.size(); i++) {
+            if (keys.get(i).startsWith(DependentRelease.TABLE.prefix())
+                    || keys.get(i).startsWith(OpenResumption.TABLE.prefix())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Each part changes the row of the resumption, or else that of the oldest release. The next part is then due. */
