@@ -29,8 +29,6 @@ public final class AgentHost implements AutoCloseable {
     private static final long DORMANT_MAX_NS = 500_000_000;
     private static final long SIGNALLED_MIN_NS = 1_000_000;
     private static final long SIGNALLED_MAX_NS = 200_000_000;
-    /** A thread sleeps for the time that it has been idle, divided by this number. */
-    private static final int IDLE_SHARE = 2;
     /** Returned instead of a time to sleep if the idle strategy is to decide. */
     private static final long POLL = -1;
     /** Rounds without work before a thread may sleep: spinning and yielding cost less than being woken. */
@@ -334,14 +332,13 @@ public final class AgentHost implements AutoCloseable {
      * How long the thread of these idle agents sleeps unless it is signalled, or {@link #POLL}. Agents that are
      * signalled gain nothing from shorter sleeps, each of which costs two context switches.
      *
-     * <p>The sleep grows with {@code sleptNs}, the time since the last work or signal. A timer that an agent has set
-     * before is thus late by half of its length at most, and no agent has to know all of its timers: a timer of 40 ms
-     * fires within 60 ms. An agent that is not dormant is late by 200 ms at most. For a timer that must be on time, it
-     * has {@link WakeableAgent#untilDueNs}.
+     * <p>The sleep is as long as {@code sleptNs}, the time since the last work or signal. A timer that an agent has set
+     * before is thus late by its own length at most, and no agent has to know all of its timers: a timer of 40 ms fires
+     * within 80 ms. An agent that is not dormant is late by 200 ms at most. For a timer that must be on time, it has
+     * {@link WakeableAgent#untilDueNs}.
      */
     static long sleepNs(List<Agent> agents, long sleptNs) {
-        long shareNs = sleptNs / IDLE_SHARE;
-        long sleepNs = Math.max(DORMANT_MIN_NS, Math.min(shareNs, DORMANT_MAX_NS));
+        long sleepNs = Math.max(DORMANT_MIN_NS, Math.min(sleptNs, DORMANT_MAX_NS));
         for (int i = 0; i < agents.size(); i++) {
             if (!(agents.get(i) instanceof WakeableAgent agent)) {
                 return POLL;
@@ -350,7 +347,7 @@ public final class AgentHost implements AutoCloseable {
                 if (agent instanceof BlockingAgent) {
                     return POLL; // The idle strategy of a blocking agent parks for longer.
                 }
-                sleepNs = Math.min(sleepNs, Math.max(SIGNALLED_MIN_NS, Math.min(shareNs, SIGNALLED_MAX_NS)));
+                sleepNs = Math.min(sleepNs, Math.max(SIGNALLED_MIN_NS, Math.min(sleptNs, SIGNALLED_MAX_NS)));
             }
             sleepNs = Math.min(sleepNs, Math.max(0, agent.untilDueNs()));
         }

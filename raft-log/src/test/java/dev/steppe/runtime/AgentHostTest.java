@@ -93,8 +93,8 @@ class AgentHostTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1, 20", "10, 5, 20", "100, 50, 50", "600, 200, 300", "86400000, 200, 500"})
-    void sleepsForHalfOfTheTimeThatItHasBeenIdle(long sleptMs, long awakeMs, long dormantMs) {
+    @CsvSource({"0, 1, 20", "10, 10, 20", "100, 100, 100", "300, 200, 300", "86400000, 200, 500"})
+    void sleepsForAsLongAsItHasBeenIdle(long sleptMs, long awakeMs, long dormantMs) {
         Sleeper awake = new Sleeper();
         awake.isDormant = false;
 
