@@ -7,6 +7,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.state.StateView;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -102,8 +103,8 @@ public final class AgentWorkers implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
-            return waits.await(request, waitMs, executor);
+        public CompletableFuture<Optional<WorkerDifference>> await(WorkerDifference latest, long waitMs) {
+            return waits.await(latest, waitMs, executor);
         }
 
         @Override

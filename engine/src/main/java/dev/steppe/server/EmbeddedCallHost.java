@@ -1,7 +1,6 @@
 package dev.steppe.server;
 
 import dev.steppe.api.EngineAnswer;
-import dev.steppe.api.SessionRequest;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.runtime.Delays;
@@ -54,8 +53,8 @@ record EmbeddedCallHost(RegionServer server, LeaderClient leader, WorkerWaits wa
     }
 
     @Override
-    public CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
-        return waits.await(request, waitMs, steps);
+    public CompletableFuture<Optional<WorkerDifference>> await(WorkerDifference latest, long waitMs) {
+        return waits.await(latest, waitMs, steps);
     }
 
     @Override

@@ -26,6 +26,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.worker.WorkerSessions;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -103,8 +104,11 @@ public final class WorkerCall {
             return Runnable::run;
         }
 
-        /** Completes with true once the worker {@linkplain #hasNews has news}, or with false after {@code waitMs}. */
-        CompletableFuture<Boolean> await(SessionRequest request, long waitMs);
+        /**
+         * Completes with the first difference that is not {@linkplain WorkerDifference#isIdle idle}, from
+         * {@code latest} on, or empty after {@code waitMs}.
+         */
+        CompletableFuture<Optional<WorkerDifference>> await(WorkerDifference latest, long waitMs);
 
         /** The result of {@code future}, or {@code late} if it has none after {@code timeoutMs}. */
         <T> CompletableFuture<T> within(CompletableFuture<T> future, long timeoutMs, T late);
@@ -134,11 +138,6 @@ public final class WorkerCall {
         return new WorkerCall(host, ReleasedCalls.current(request), true)
                 .run(isAllowed)
                 .thenApply(ReleasedCalls::released);
-    }
-
-    /** Whether the worker has something to learn from the view. */
-    public static boolean hasNews(SessionRequest request, StateView view) {
-        return !new WorkerDifference(request, view).isIdle();
     }
 
     /** Serves the call. {@code isAllowed} tests whether the caller may act for the node in a view. */
@@ -294,12 +293,13 @@ public final class WorkerCall {
         if (waitMs == 0 || !difference.isOpen() || !difference.starts().isEmpty() || !difference.isStored()) {
             return respond(difference);
         }
-        return host.await(request, waitMs)
-                .thenCompose(hasNews -> host.current().thenCompose(view -> {
-                    WorkerDifference later = new WorkerDifference(request, view);
+        return host.await(difference, waitMs)
+                .thenCompose(news -> host.current().thenCompose(view -> {
+                    WorkerDifference later =
+                            news.isPresent() ? news.get().at(view) : new WorkerDifference(request, view);
                     // This response may never be read: a worker that has closed would lose the work that is claimed
                     // here.
-                    return hasNews && !later.namesEndedWork() ? store(later, this::respond) : respond(later);
+                    return news.isPresent() && !later.namesEndedWork() ? store(later, this::respond) : respond(later);
                 }));
     }
 

@@ -24,13 +24,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one view differs from what a worker's request states. Used by one thread.
+ * How one view differs from what a worker's request states. It does not change once it is made, and it keeps its view
+ * on the heap, so a call that waits does not keep it.
  *
  * <p>A request names all work that runs, and little of it has changed. So the reports are compared with a cursor over
  * the live allocations of the node, and only an allocation that differs gets a record. Reports in the order of their
  * starts need no search either.
  */
-final class WorkerDifference {
+public final class WorkerDifference {
     /**
      * The most starts in one response, which keeps the entry of the claims small. The next call gets the remaining
      * starts at once.
@@ -63,7 +64,7 @@ final class WorkerDifference {
         this.request = request;
         this.view = view;
         NodeRow node = view.node(request.nodeId());
-        isOpen = WorkerSessions.isOpen(view, request.nodeId(), request.session());
+        isOpen = node != null && WorkerSessions.isOpen(view, node, request.session());
         if (node == null || !isOpen) {
             return;
         }
@@ -249,6 +250,16 @@ final class WorkerDifference {
         }
     }
 
+    /** The difference of the same request from {@code other}. The steps of a call often meet the same view. */
+    @SuppressWarnings("ReferenceEquality") // Each view is published once.
+    public WorkerDifference at(StateView other) {
+        return other == view ? this : new WorkerDifference(request, other);
+    }
+
+    SessionRequest request() {
+        return request;
+    }
+
     StateView view() {
         return view;
     }
@@ -320,7 +331,7 @@ final class WorkerDifference {
      * Whether the worker has nothing to learn. An outdated report is stored only once the worker has learned the newer
      * index.
      */
-    boolean isIdle() {
+    public boolean isIdle() {
         return isOpen
                 && claimable.isEmpty()
                 && starts.isEmpty()

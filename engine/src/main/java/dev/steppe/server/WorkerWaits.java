@@ -5,6 +5,7 @@ import dev.steppe.api.StateChange;
 import dev.steppe.runtime.Delays;
 import dev.steppe.state.StateView;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ final class WorkerWaits {
     private final class Wait {
         private final SessionRequest request;
         private final Executor completions;
-        private final CompletableFuture<Boolean> hasNews = new CompletableFuture<>();
+        private final CompletableFuture<Optional<WorkerDifference>> news = new CompletableFuture<>();
         private final AtomicBoolean isOver = new AtomicBoolean();
 
         Wait(SessionRequest request, Executor completions) {
@@ -38,20 +39,27 @@ final class WorkerWaits {
         }
 
         void check(StateView view) {
-            WorkerDifference difference = new WorkerDifference(request, view);
+            check(new WorkerDifference(request, view));
+        }
+
+        void check(WorkerDifference difference) {
             if (difference.awaitsPredecessor() && awaitingPredecessors.add(this)) {
                 check(changes.newest(server.view())); // A view in between was not checked for this call.
             }
             if (!difference.isIdle() || isOver.get()) {
-                end(true);
+                end(Optional.of(difference));
             }
         }
 
-        void end(boolean isForNews) {
+        void endWithoutNews() {
+            end(Optional.empty());
+        }
+
+        private void end(Optional<WorkerDifference> found) {
             awaitingPredecessors.remove(this);
             if (isOver.compareAndSet(false, true)) {
                 byNode.remove(request.nodeId(), this);
-                completions.execute(() -> hasNews.complete(isForNews));
+                completions.execute(() -> news.complete(found));
             }
         }
     }
@@ -62,30 +70,31 @@ final class WorkerWaits {
     }
 
     /**
-     * Completes with true when the worker has something to learn. Completes with false after {@code waitMs}, when
+     * Completes with a difference when the worker has something to learn. Completes empty after {@code waitMs}, when
      * another call of its node begins to wait, or when the engine ends.
      */
-    CompletableFuture<Boolean> await(SessionRequest request, long waitMs, Executor completions) {
+    CompletableFuture<Optional<WorkerDifference>> await(WorkerDifference latest, long waitMs, Executor completions) {
+        SessionRequest request = latest.request();
         if (isFollowing.compareAndSet(false, true)) {
             changes.follow(server.view().index(), this::onChange, () -> !byNode.isEmpty());
         }
         Wait wait = new Wait(request, completions);
         Wait earlier = byNode.put(request.nodeId(), wait);
         if (earlier != null) {
-            earlier.end(false);
+            earlier.endWithoutNews();
         }
-        Future<?> timer = Delays.schedule(waitMs, () -> wait.end(false));
-        wait.check(changes.newest(server.view()));
+        Future<?> timer = Delays.schedule(waitMs, wait::endWithoutNews);
+        wait.check(latest.at(changes.newest(server.view())));
         if (isClosed || !server.isRunning()) {
-            wait.end(false);
+            wait.endWithoutNews();
         }
-        return wait.hasNews.whenComplete((hasNews, fault) -> timer.cancel(false));
+        return wait.news.whenComplete((news, fault) -> timer.cancel(false));
     }
 
     /** Ends all waits, also later ones. */
     void close() {
         isClosed = true;
-        byNode.values().forEach(wait -> wait.end(false));
+        byNode.values().forEach(Wait::endWithoutNews);
     }
 
     private void onChange(StateChange change) {

@@ -29,7 +29,12 @@ public final class WorkerSessions {
 
     private static boolean isOrphan(StateReads state, String nodeId, KeyValue row) {
         NodeRow node = state.node(nodeId);
-        return node == null || node.createIndex() > row.modifyIndex();
+        return node == null || !isOf(node, row);
+    }
+
+    /** A row that is older than its node was written for a removed node with the same id. */
+    private static boolean isOf(NodeRow node, KeyValue row) {
+        return row.modifyIndex() >= node.createIndex();
     }
 
     private static @Nullable KeyValue rowOf(StateReads state, String nodeId) {
@@ -39,8 +44,14 @@ public final class WorkerSessions {
 
     /** Whether this is the session of the node. */
     public static boolean isOpen(StateReads state, String nodeId, String session) {
-        KeyValue row = rowOf(state, nodeId);
-        return row != null && row.value().equals(Opaque.of(session));
+        NodeRow node = state.node(nodeId);
+        return node != null && isOpen(state, node, session);
+    }
+
+    /** Like {@link #isOpen(StateReads, String, String)}, for a caller that has read the node. */
+    public static boolean isOpen(StateReads state, NodeRow node, String session) {
+        KeyValue row = TABLE.stored(state, node.node().id());
+        return row != null && isOf(node, row) && row.value().equals(Opaque.of(session));
     }
 
     /** Whether the worker of the node is leaving or has left. Such a node is never ready. */

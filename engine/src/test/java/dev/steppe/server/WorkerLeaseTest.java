@@ -24,6 +24,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -162,7 +163,7 @@ final class WorkerLeaseTest implements WorkerCall.Host {
     }
 
     @Override
-    public CompletableFuture<Boolean> await(SessionRequest waiting, long waitMs) {
+    public CompletableFuture<Optional<WorkerDifference>> await(WorkerDifference latest, long waitMs) {
         throw new AssertionError("the call waits");
     }
 

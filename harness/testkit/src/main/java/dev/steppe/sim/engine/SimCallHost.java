@@ -12,8 +12,10 @@ import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.server.WorkerCall;
+import dev.steppe.server.WorkerDifference;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -142,20 +144,20 @@ final class SimCallHost implements WorkerCall.Host {
     }
 
     @Override
-    public CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
-        CompletableFuture<Boolean> hasNews = new CompletableFuture<>();
-        poll(request, -1, world.nowMs() + waitMs, hasNews);
-        return hasNews;
+    public CompletableFuture<Optional<WorkerDifference>> await(WorkerDifference latest, long waitMs) {
+        CompletableFuture<Optional<WorkerDifference>> news = new CompletableFuture<>();
+        poll(latest, world.nowMs() + waitMs, news);
+        return news;
     }
 
-    private void poll(SessionRequest request, long seenIndex, long endMs, CompletableFuture<Boolean> hasNews) {
-        long index = view().index();
-        if (index > seenIndex && WorkerCall.hasNews(request, view())) {
-            hasNews.complete(true);
+    private void poll(WorkerDifference latest, long endMs, CompletableFuture<Optional<WorkerDifference>> news) {
+        WorkerDifference difference = latest.at(view());
+        if (!difference.isIdle()) {
+            news.complete(Optional.of(difference));
         } else if (world.nowMs() >= endMs) {
-            hasNews.complete(false);
+            news.complete(Optional.empty());
         } else {
-            world.after(POLL_MS, () -> poll(request, index, endMs, hasNews));
+            world.after(POLL_MS, () -> poll(difference, endMs, news));
         }
     }
 
