@@ -204,7 +204,7 @@ public interface Engine extends WorkControl, AutoCloseable {
         return CompletableFuture.completedFuture(DryRun.refused(Refusal.of(RefusalCode.NOT_SUPPORTED)));
     }
 
-    /** Stops the job and all of its allocations. */
+    /** Stops the job and all of its allocations. Refused if the job is a task that has succeeded or failed. */
     CompletableFuture<EngineAnswer> stop(JobKey job);
 
     /** Stops the job and, if {@code purge}, removes its record: a later submission starts again at version 0. */

@@ -241,9 +241,9 @@ final class JobCommands {
                 entry.index(), row.version(), evalId, row.indexes().jobModifyIndex());
     }
 
-    /** Stops the job. */
+    /** Stops the job. Refuses the stop of a task that has succeeded or failed, so the caller learns what came first. */
     static CommandOutcome stop(EntryTx entry, JobKey key) {
-        return stop(entry, key, 0);
+        return isFinishedTask(entry.state(), key) ? entry.refused(RefusalCode.TASK_FINISHED, key) : stop(entry, key, 0);
     }
 
     /** Stops several jobs. Each outcome names only the evaluation of its own job. */
@@ -287,17 +287,13 @@ final class JobCommands {
         }
         JobVersion stopped = JobRows.stopped(current, entry.index());
         entry.state().putJob(stopped);
-        long evalId = evaluate(entry, stopped, Trigger.JOB_DEREGISTER, evalPriority);
-        return isFinishedTask(entry.state(), current) ? entry.done() : registered(entry, stopped, evalId);
+        return registered(entry, stopped, evaluate(entry, stopped, Trigger.JOB_DEREGISTER, evalPriority));
     }
 
-    /**
-     * Whether the job is a task that has succeeded or failed. The outcome of its stop has no version, which tells the
-     * caller that the stop has canceled nothing. A later read could not show that, as the task may be forgotten by
-     * then.
-     */
-    private static boolean isFinishedTask(StateReads state, JobVersion job) {
-        Progress end = job.spec().hasHandler() ? RunOutcomes.valueOf(RunOutcomes.row(state, job.key(), job)) : null;
+    private static boolean isFinishedTask(StateReads state, JobKey key) {
+        JobVersion job = state.job(key);
+        Progress end =
+                job != null && job.spec().hasHandler() ? RunOutcomes.valueOf(RunOutcomes.row(state, key, job)) : null;
         return end != null && (end.outcome() == Progress.Outcome.SUCCEEDED || end.outcome() == Progress.Outcome.FAILED);
     }
 

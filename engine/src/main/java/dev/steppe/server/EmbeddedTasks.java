@@ -237,8 +237,8 @@ final class EmbeddedTasks implements TaskQueue {
     }
 
     /**
-     * Sends the stop of a task, and completes with whether the task ends as canceled. Apply decides that: it responds
-     * without a version if the task has succeeded or failed first.
+     * Sends the stop of a task, and completes with whether the task ends as canceled. Apply decides that: it refuses
+     * the stop if the task has succeeded or failed first.
      */
     static CompletableFuture<Boolean> cancel(
             Supplier<CompletableFuture<EngineAnswer>> stop, BooleanSupplier isRunning) {
@@ -250,11 +250,14 @@ final class EmbeddedTasks implements TaskQueue {
             return answer;
         });
         return repeating(attempt, isRunning).thenApply(answer -> {
-            boolean isCollected =
-                    answer instanceof EngineAnswer.Refused refused && refused.code() == RefusalCode.JOB_NOT_FOUND;
+            RefusalCode code = answer instanceof EngineAnswer.Refused refused ? refused.code() : null;
             // An attempt with an unknown outcome may have canceled the task that has been collected since.
-            EngineAnswer decisive = isCollected ? unknown.get() : answer;
-            return decisive != null && decisive.orElseThrow().version() >= 0;
+            EngineAnswer decisive = code == RefusalCode.JOB_NOT_FOUND ? unknown.get() : answer;
+            if (decisive == null || code == RefusalCode.TASK_FINISHED) {
+                return false;
+            }
+            var _ = decisive.orElseThrow();
+            return true;
         });
     }
 }

@@ -30,6 +30,7 @@ import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.pipeline.TaskEnd;
@@ -127,10 +128,10 @@ final class TaskStorageTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SUCCEEDED", "FAILED"})
-    void theStopOfAFinishedTaskHasNoVersion(Outcome end) {
+    void theStopOfAFinishedTaskIsRefused(Outcome end) {
         world.apply(report(ReportItem.ended(place(TASK), end).with(ReportItem.PERMANENT, end == Outcome.FAILED)));
 
-        assertInstanceOf(CommandOutcome.Done.class, world.apply(new Command.StopJob(TASK.key())));
+        world.refuses(new Command.StopJob(TASK.key()), RefusalCode.TASK_FINISHED);
     }
 
     @Test

@@ -236,6 +236,16 @@ final class TaskThreadsTest {
                 assertThrows(CompletionException.class, inDoubt::join).getCause());
     }
 
+    @Test
+    void cancelIsFalseOnlyIfItsStopIsRefused() {
+        EngineAnswer finished = new EngineAnswer.Refused("it has finished", RefusalCode.TASK_FINISHED);
+
+        assertTrue(cancelWith(new EngineAnswer.Accepted(7, -1)).join());
+        assertFalse(cancelWith(finished).join());
+        assertFalse(cancelWith(new EngineAnswer.Unknown("the leader has changed"), finished)
+                .join());
+    }
+
     private static CompletableFuture<Boolean> cancelWith(EngineAnswer... responses) {
         Iterator<EngineAnswer> next = List.of(responses).iterator();
         return EmbeddedTasks.cancel(() -> CompletableFuture.completedFuture(next.next()), () -> true);

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.Engine;
+import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineThreads;
 import dev.steppe.api.NotAcceptedException;
@@ -35,6 +36,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.retention.Retention;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -474,7 +476,12 @@ final class TasksTest {
         TaskId<String> done = submit(SHOUT.request("done"));
         TaskId<String> failed = submit(SHOUT.request(""));
 
-        List.of(done, failed).forEach(id -> manual.must(manual.engine.stop(TaskJobs.keyOf("default", id))));
+        for (TaskId<String> id : List.of(done, failed)) {
+            EngineAnswer answer = manual.done(manual.engine.stop(TaskJobs.keyOf("default", id)));
+            assertEquals(
+                    RefusalCode.TASK_FINISHED,
+                    assertInstanceOf(EngineAnswer.Refused.class, answer).code());
+        }
 
         assertEquals("done!", status(done).result());
         assertEquals(State.FAILED, status(failed).state());

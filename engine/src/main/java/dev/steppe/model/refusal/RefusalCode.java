@@ -286,6 +286,7 @@ public enum RefusalCode {
     MEMBER_INVALID(Category.INVALID_REQUEST, "member {member} cannot be added: {violation}"),
     REFUSED_BY_LOG(Category.WRONG_STATE, "{reason}"),
     TASK_WAITS(5, Category.INDEX_CONFLICT, "job {job} is a task that waits already; cancel it, or use another id"),
+    TASK_FINISHED(5, Category.WRONG_STATE, "job {job} is a task that has succeeded or failed, so it cannot be stopped"),
     JOB_HOLDS_TASKS(
             5, Category.WRONG_STATE, "job {job} holds waiting tasks, and cannot be changed; stop it to cancel them"),
     TIME_LIMIT_TOO_HIGH(

@@ -15,6 +15,8 @@ public final class RequestRefused extends RuntimeException {
         NO_LEADER,
         /** The leader has refused a command because its job does not exist. */
         JOB_NOT_FOUND,
+        /** The leader has refused a stop because its job is a task that has succeeded or failed. */
+        TASK_FINISHED,
         OTHER
     }
 

@@ -91,9 +91,13 @@ public final class RefusalResponses {
 
     static RequestRefused of(Refusal refusal, Operation operation, IdFormat ids, String region) {
         RequestRefused response = new RefusalResponses(refusal, operation, ids, region).response();
-        return refusal.code() == RefusalCode.JOB_NOT_FOUND
-                ? new RequestRefused(response.status(), response.message(), RequestRefused.Kind.JOB_NOT_FOUND)
-                : response;
+        return switch (refusal.code()) {
+            case JOB_NOT_FOUND ->
+                new RequestRefused(response.status(), response.message(), RequestRefused.Kind.JOB_NOT_FOUND);
+            case TASK_FINISHED ->
+                new RequestRefused(response.status(), response.message(), RequestRefused.Kind.TASK_FINISHED);
+            default -> response;
+        };
     }
 
     private RequestRefused response() {

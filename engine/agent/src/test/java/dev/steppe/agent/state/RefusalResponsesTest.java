@@ -3,6 +3,7 @@ package dev.steppe.agent.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
@@ -45,6 +46,15 @@ final class RefusalResponsesTest {
                 assertFalse(text.contains(hidden.toString()), text);
             }
         }
+    }
+
+    /** The route responds to this kind with success. */
+    @Test
+    void theStopOfAFinishedTaskHasAKindOfItsOwn() {
+        JobKey task = JobKey.of("task/greet/1");
+        Operation stop = Operation.of(new GatewayMessage.Propose(1, new Command.StopJob(task)));
+        RequestRefused refused = RefusalResponses.of(Refusal.of(RefusalCode.TASK_FINISHED, task), stop, ids, "global");
+        assertEquals(RequestRefused.Kind.TASK_FINISHED, refused.kind());
     }
 
     @Test

@@ -57,7 +57,7 @@ final class JobStopRoute {
             return GlobalStopRoutes.stop(call, withOptions(key, call.query()), wallClock.getAsLong());
         }
         if (row == null) {
-            return CompletableFuture.completedFuture(absent(state));
+            return CompletableFuture.completedFuture(unchanged(state));
         }
         Command command = deregistration(key, call.query());
         Multiregion multiregion = row.spec().multiregion();
@@ -68,13 +68,14 @@ final class JobStopRoute {
         boolean isPurged = call.query().flag("purge");
         return stopped.thenApply(done -> JobResponses.written(JobResponses.stopped(key, done, isPurged)))
                 .exceptionallyCompose(fault -> fault.getCause() instanceof RequestRefused refused
-                                && refused.kind() == RequestRefused.Kind.JOB_NOT_FOUND
-                        ? call.region().newestState().thenApply(JobStopRoute::absent)
+                                && (refused.kind() == RequestRefused.Kind.JOB_NOT_FOUND
+                                        || refused.kind() == RequestRefused.Kind.TASK_FINISHED)
+                        ? call.region().newestState().thenApply(JobStopRoute::unchanged)
                         : CompletableFuture.failedStage(fault));
     }
 
-    /** The stop of a missing job succeeds, also if another request has only just purged it. */
-    private static Written absent(RegionState state) {
+    /** The stop of a finished task or a missing job succeeds, also if another request has only just purged the job. */
+    private static Written unchanged(RegionState state) {
         return JobResponses.unchanged(0, Math.max(1, state.view().index()));
     }
 
