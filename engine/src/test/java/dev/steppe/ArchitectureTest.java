@@ -80,7 +80,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 server.planning  | IO            | applier metrics model.job raft.node.flight
                 leader.broker    | DETERMINISTIC | model.* claim command feasible planner queue state
                 forecast         | DETERMINISTIC | model.* claim command fsm leader.broker pipeline planner queue raft.api.machine state
-                leader.job       | AGENT         | model.* command deadline fsm keyvalue pipeline reconcile state
+                leader.job       | AGENT         | model.* claim command deadline feasible fsm keyvalue pipeline reconcile state
                 leader.node      | AGENT         | model.* command fsm gateway move reconcile state state.table worker
                 leader.retention | AGENT         | model.* backlog command feasible fsm gateway keyvalue leader.node metrics move pipeline raft.api raft.quorum reconcile state state.table worker
                 leader           | AGENT         | model.* access applier apply claim codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics pipeline planner queue raft.api raft.api.machine raft.quorum rank rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify worker

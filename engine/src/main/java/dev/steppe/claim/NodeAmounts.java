@@ -82,6 +82,11 @@ public record NodeAmounts(
         return of(row.resources(), row.held(), DynamicPorts.among(row.held(), view.node(row.nodeId())));
     }
 
+    /** What the state frees with the stop of the allocation, before its end. */
+    public static NodeAmounts freedByStopOf(Allocation row) {
+        return of(row.resources(), row.held().withParts(List.of(), List.of(), List.of()));
+    }
+
     /** The amounts of an allocation on an unknown node, where every held port counts as a dynamic port. */
     public static NodeAmounts of(Resources resources, Held held) {
         return of(resources, held, held.ports().size());
@@ -164,6 +169,29 @@ public record NodeAmounts(
             limits = limits.plus(NamedAmounts.of(limit.name(), limit.amount()));
         }
         return ofLimits(limits);
+    }
+
+    /**
+     * The new allocations of the node that do not fit if these amounts are in use beside its live allocations. New
+     * allocations get the remaining room in the order of their placement.
+     */
+    public List<Allocation> displacedOn(int ordinal, StateView view) {
+        List<Allocation> unstarted = view.liveAllocationsOn(ordinal).stream()
+                .filter(row -> !row.isReported())
+                .toList();
+        NodeAmounts left = freeOn(ordinal, view).minus(this).withoutPorts();
+        for (Allocation row : unstarted) {
+            left = left.plus(of(row, view));
+        }
+        List<Allocation> displaced = new ArrayList<>();
+        for (Allocation row : unstarted) {
+            if (left.covers(of(row, view))) {
+                left = left.minus(of(row, view));
+            } else {
+                displaced.add(row);
+            }
+        }
+        return displaced;
     }
 
     /** The amounts of the node that no live allocation uses. */

@@ -46,6 +46,9 @@ public final class StartOrder {
     /** How long after the kill timeout an end is awaited from a client that has never reported task states. */
     public static final long UNHEARD_WAIT_MS = 600_000;
 
+    /** How long after its stop a task's handler is expected to return. Other work does not wait longer for its room. */
+    public static final long HANDLER_WAIT_MS = 60_000;
+
     private static final int WHOLE_DEVICE = 1_000;
     /**
      * The number of a job's rows that are skipped in the time that it takes to find and index one row that is shutting

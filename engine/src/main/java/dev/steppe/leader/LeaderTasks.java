@@ -9,6 +9,7 @@ import dev.steppe.leader.job.DependencyWatcher;
 import dev.steppe.leader.job.DeploymentWatcher;
 import dev.steppe.leader.job.PeriodicJobs;
 import dev.steppe.leader.job.StartTimeWatcher;
+import dev.steppe.leader.job.StrandedWorkWatcher;
 import dev.steppe.leader.job.TimeLimitWatcher;
 import dev.steppe.leader.node.HeartbeatMonitor;
 import dev.steppe.leader.node.NodeDrainer;
@@ -43,6 +44,7 @@ final class LeaderTasks {
     private final DependencyWatcher dependencies = new DependencyWatcher();
     private final PipelineRequests pipelines;
     private final TimeLimitWatcher timeLimits = new TimeLimitWatcher();
+    private final StrandedWorkWatcher strandedWork = new StrandedWorkWatcher();
     private final MoveRunner moves;
     private final SuccessorWatcher successors = new SuccessorWatcher();
     private final KeptRoomWatcher keptRoom = new KeptRoomWatcher();
@@ -107,6 +109,7 @@ final class LeaderTasks {
         successors.start(newView);
         drainer.start(newView, nowMs, proposer);
         timeLimits.start(newView);
+        strandedWork.start(newView);
         periodic.start(newView);
         startTimes.start(newView);
         garbageCollector.published(newView);
@@ -123,6 +126,7 @@ final class LeaderTasks {
         successors.stop();
         keptRoom.stop();
         timeLimits.stop();
+        strandedWork.stop();
         periodic.stop();
         startTimes.stop();
         garbageCollector.stop();
@@ -140,6 +144,7 @@ final class LeaderTasks {
         successors.published(newView);
         drainer.published(newView, nowMs, proposer);
         timeLimits.published(newView);
+        strandedWork.published(newView);
         periodic.published(newView);
         startTimes.published(newView);
         garbageCollector.published(newView);
@@ -260,7 +265,7 @@ final class LeaderTasks {
     long sleepMaxMs() {
         long dueMs = Math.min(dispatcher.nextDeadlineMs(), garbageCollector.nextDeadlineMs());
         dueMs = Math.min(dueMs, Math.min(deployments.nextDeadlineMs(), drainer.nextDeadlineMs()));
-        dueMs = Math.min(dueMs, timeLimits.nextDeadlineMs());
+        dueMs = Math.min(dueMs, Math.min(timeLimits.nextDeadlineMs(), strandedWork.nextDeadlineMs()));
         if (heartbeats != null) {
             dueMs = Math.min(dueMs, Math.min(heartbeats.nextDeadlineMs(), nowMs + heartbeats.pauseMs() / 4));
         }
@@ -286,6 +291,7 @@ final class LeaderTasks {
         if (view != null) {
             dependencies.doWork(view, nowMs, proposer);
             timeLimits.doWork(view, nowMs, proposer);
+            strandedWork.doWork(view, nowMs, proposer);
             successors.doWork(view, nowMs, proposer);
             keptRoom.doWork(view, nowMs, proposer);
         }

@@ -55,7 +55,11 @@ final class StubbornHandlerTest {
     }
 
     private void startWorker(String id, int cores) {
-        Worker.builder(node(id, cores), manual.engine)
+        startWorker(node(id, cores));
+    }
+
+    private void startWorker(Node node) {
+        Worker.builder(node, manual.engine)
                 .executor(started::add)
                 .handle(ECHO, (word, task) -> {
                     if (word.equals(STUBBORN)) {
@@ -93,6 +97,14 @@ final class StubbornHandlerTest {
 
     private State stateOf(TaskId<String> id) {
         return manual.done(manual.engine.tasks().status(id)).orElseThrow().state();
+    }
+
+    private List<String> nodesOf(TaskId<String> id) {
+        return manual.nodesOf(TaskJobs.keyOf("default", id).id());
+    }
+
+    private int allocationCountOf(TaskId<String> id) {
+        return manual.engine.view().allocations(TaskJobs.keyOf("default", id)).size();
     }
 
     private void passMinutes(int count) {
@@ -177,7 +189,7 @@ final class StubbornHandlerTest {
 
         assertEquals(
                 List.of(nodeOfSmall),
-                manual.nodesOf(TaskJobs.keyOf("default", small).id()));
+                nodesOf(small));
     }
 
     /** The small task that has preempted it is placed at once, and so is the next task in the rest of its room. */
@@ -197,5 +209,60 @@ final class StubbornHandlerTest {
         assertEquals(0, started.size());
         release();
         assertEquals(2, started.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tasksThatWaitInTheRoomOfAVictimGoElsewhereAfterAMinute(boolean isLeaderNew) {
+        manual.allowPreemption();
+        startWorker("n1", 4);
+        runStubborn(ECHO.withPriority(10).withResources(Resources.cores(4).memoryMib(64)));
+        TaskId<String> first = submit(ECHO.withPriority(90), "first");
+        TaskId<String> second = submit(ECHO.withPriority(90), "second");
+        if (isLeaderNew) {
+            manual.restart();
+        }
+        startWorker("n2", 2);
+        manual.pass(50_000);
+        assertEquals(List.of("n1"), nodesOf(first));
+
+        passMinutes(1);
+
+        assertEquals(State.RUNNING, stateOf(first));
+        assertEquals(State.RUNNING, stateOf(second));
+        assertEquals(List.of("n2"), nodesOf(first));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTaskThatHasLeftTheRoomOfAVictimWaitsInTheQueueForAnyRoom(boolean returns) throws InterruptedException {
+        manual.allowPreemption();
+        startWorker("n1", 2);
+        runStubborn(ECHO.withPriority(10).withResources(Resources.cores(2).memoryMib(64)));
+        TaskId<String> urgent = submit(ECHO.withPriority(90), "urgent");
+        passMinutes(5);
+        assertEquals(List.of(), nodesOf(urgent));
+        assertEquals(1, allocationCountOf(urgent));
+
+        if (returns) {
+            release();
+        } else {
+            startWorker("n2", 1);
+        }
+
+        assertEquals(State.RUNNING, stateOf(urgent));
+        assertEquals(1, manual.done(manual.engine.tasks().status(urgent)).orElseThrow().attempt());
+    }
+
+    @Test
+    void itKeepsItsNamedAmountsFromOtherTasks() {
+        TaskType<String, String> wired = ECHO.withAmount("links", 1);
+        startWorker(node("n1", 4).withAmount("links", 1));
+        cancel(runStubborn(wired));
+        TaskId<String> next = submit(wired, "next");
+
+        startWorker(node("n2", 4).withAmount("links", 1));
+
+        assertEquals(State.RUNNING, stateOf(next));
     }
 }
