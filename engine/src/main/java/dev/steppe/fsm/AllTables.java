@@ -5,6 +5,7 @@ import dev.steppe.backlog.NextNames;
 import dev.steppe.backlog.TaskChunk;
 import dev.steppe.backlog.TaskIndex;
 import dev.steppe.claim.KeptRoom;
+import dev.steppe.claim.LostHandlers;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.claim.StoredUse;
 import dev.steppe.keyvalue.AbortIntent;
@@ -99,6 +100,7 @@ import java.util.TreeMap;
  *   <li>{@code worker-session/NODE}: the id of its worker's session. Owned by the node.
  *   <li>{@code worker-closed/NODE}: empty; the node's session is closed. Owned by the node.
  *   <li>{@code worker-removed}: empty; has the index of the last removal of a node with a session.
+ *   <li>{@code lost-handlers/NODE}: {@code LostHandlers}. Owned by the node.
  *   <li>{@code version-tag/NAMESPACE/JOB/VERSION}: {@code TagDetails}. Owned by the version.
  *   <li>{@code scaling/NAMESPACE/JOB/}: {@code ScalingHistory}: each group's last 20 events. Owned by the job.
  *   <li>{@code task-states/ALLOCATION}: task states, as in the HTTP API; the first task also has the allocation's
@@ -161,6 +163,7 @@ public final class AllTables {
             WorkerSessions.TABLE,
             WorkerSessions.CLOSED,
             WorkerSessions.REMOVED,
+            LostHandlers.TABLE,
             AutopilotConfig.TABLE,
             Tables.SCHEDULER_CONFIGURED,
             Tables.SWEPT_SINCE,

@@ -139,7 +139,7 @@ final class RetryHoldTracker {
     /** Starts from the jobs that have an open evaluation; null = this server does not lead. */
     void reset(@Nullable StateView view) {
         jobs.clear();
-        stopping.clear();
+        stopping.reset(view);
         holds = RetryHolds.NONE;
         hasChanged = false;
         nextEndMs = Long.MAX_VALUE;
@@ -156,6 +156,7 @@ final class RetryHoldTracker {
 
     /** Follows the view that comes directly after the last one. */
     void onView(StateView view, boolean haveRulesChanged) {
+        stopping.onView(view);
         read(view.journal().allocationCursor(), view);
         if (jobs.isEmpty()) {
             return;

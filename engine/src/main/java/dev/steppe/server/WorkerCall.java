@@ -253,7 +253,7 @@ public final class WorkerCall {
 
     private CompletableFuture<SessionResponse> report(StateView view) {
         hasView.complete(true);
-        return store(new WorkerDifference(request, view), this::awaitWork);
+        return store(new WorkerDifference(request, view), this::afterReports);
     }
 
     private boolean hasEnd() {
@@ -285,7 +285,15 @@ public final class WorkerCall {
                                 ? second
                                 : second.whenCompleteAsync((view, fault) -> {}, host.steps()))
                         .thenCompose(view ->
-                                afterEntries(answer, () -> new WorkerDifference(request, view), this::awaitWork)));
+                                afterEntries(answer, () -> new WorkerDifference(request, view), this::afterReports)));
+    }
+
+    /**
+     * Stores the lost handlers if they have changed. If that fails or a late call undoes it, a later call repeats it.
+     */
+    private CompletableFuture<SessionResponse> afterReports(WorkerDifference difference) {
+        Command update = difference.lostHandlersUpdate();
+        return update == null ? awaitWork(difference) : inTime(send(update)).thenCompose(_ -> awaitWork(difference));
     }
 
     private CompletableFuture<SessionResponse> awaitWork(WorkerDifference difference) {
@@ -312,7 +320,11 @@ public final class WorkerCall {
     }
 
     private CompletableFuture<EngineAnswer> writeInTime(WorkerDifference difference) {
-        CompletableFuture<EngineAnswer> entries = write(difference, 0);
+        return inTime(write(difference, 0));
+    }
+
+    private CompletableFuture<EngineAnswer> inTime(CompletableFuture<EngineAnswer> sent) {
+        CompletableFuture<EngineAnswer> entries = sent;
         if (heartbeats != null) {
             entries = host.within(entries, stepMaxMs(heartbeats), new EngineAnswer.Unknown(SLOW));
         }

@@ -2,6 +2,8 @@ package dev.steppe.server;
 
 import dev.steppe.api.SessionRequest;
 import dev.steppe.api.WorkReport;
+import dev.steppe.claim.LostHandlers;
+import dev.steppe.command.Command;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
@@ -13,6 +15,7 @@ import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.ReportMessages;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.worker.NodeWork;
@@ -52,12 +55,17 @@ public final class WorkerDifference {
     /** The positions of the node's live allocations that the request names. */
     private final BitSet named = new BitSet();
 
+    /** The work that the request names as running although the region has given it up; null if there is none. */
+    private @Nullable List<AllocationId> lostIds;
+
+    private LostHandlers lost = LostHandlers.NONE;
+    private boolean reportsLoss;
     private boolean closes;
     private boolean hasOutdatedReport;
     private boolean awaitsPredecessor;
     private boolean namesEndedWork;
     private boolean endsUnstartedWork;
-    /** How many allocations the response may start; 0 unless the node may start work. */
+    /** How many allocations the response may start; 0 unless the node may start work, and has no lost handler. */
     private int startsMax;
 
     WorkerDifference(SessionRequest request, StateView view) {
@@ -70,6 +78,9 @@ public final class WorkerDifference {
         }
         NodeWork.stoppingOn(node, view).forEach(row -> stops.add(row.id()));
         compareReports(view.liveCursorOn(node.ordinal()));
+        if (lostIds != null && TaskJobs.areStoredIn(view) && TaskJobs.areHandledBy(node.node())) {
+            lost = LostHandlers.of(lostIds, node.node(), view);
+        }
         if (request.isLeaving()) {
             findReturned(node);
         } else if (node.status() == NodeStatus.READY) {
@@ -119,6 +130,7 @@ public final class WorkerDifference {
             unknown.add(report.id());
         }
         if (report.hasEnded()) {
+            reportsLoss |= report.outcome() == Outcome.LOST;
             if (row != null && !row.status().client().isTerminal()) {
                 Allocation ended = row.record();
                 news.add(toStore(TaskJobs.bounded(report, ended), ended));
@@ -126,6 +138,10 @@ public final class WorkerDifference {
         } else if (row == null || row.isTerminal()) {
             stops.add(report.id());
             namesEndedWork |= row != null && row.status().client().isTerminal();
+            if (row == null || isGivenUp(row.status())) {
+                lostIds = lostIds == null ? new ArrayList<>() : lostIds;
+                lostIds.add(report.id());
+            }
         } else if (changes(report, row)) {
             if (row.modifyIndex() <= request.index()) {
                 news.add(report);
@@ -136,6 +152,16 @@ public final class WorkerDifference {
         if (report.isStopping()) {
             stops.remove(report.id());
         }
+    }
+
+    /**
+     * Whether the region has ended the allocation without a report of its worker. An overdue allocation fails when its
+     * node goes down. After any other end, a request that names the allocation as running is merely outdated.
+     */
+    private static boolean isGivenUp(Allocation.Status status) {
+        return status.client() == ClientStatus.LOST
+                ? status.cause() != StopCause.ABANDONED
+                : status.client() == ClientStatus.FAILED && status.endedAs(Outcome.TIMED_OUT);
     }
 
     /**
@@ -202,7 +228,7 @@ public final class WorkerDifference {
 
     private void findStarts(NodeRow node) {
         int room = Math.min(request.startsMax(), STARTS_MAX);
-        startsMax = room;
+        startsMax = lost.isEmpty() ? room : 0;
         List<Allocation> unnamed = unnamedOn(node);
         if (unnamed.isEmpty()) {
             return;
@@ -214,6 +240,9 @@ public final class WorkerDifference {
                     && !endsInstead(row, node)) {
                 starts.add(row);
             }
+        }
+        if (!lost.isEmpty()) {
+            unnamed.removeAll(lost.sum().displacedOn(node.ordinal(), view));
         }
         NodeWork work = new NodeWork(view);
         for (Allocation row : unnamed) {
@@ -289,6 +318,22 @@ public final class WorkerDifference {
         return closes || !news.isEmpty() || !claimable.isEmpty();
     }
 
+    /**
+     * The write that makes the node's {@link LostHandlers} agree with the request; null if they do. A call that starts
+     * work is spared the look-up, unless it names lost work.
+     */
+    Command.@Nullable WriteKeyValues lostHandlersUpdate() {
+        boolean mayDiffer = starts.isEmpty() || reportsLoss || !lost.isEmpty();
+        String nodeId = request.nodeId();
+        if (!isOpen || !mayDiffer || lost.equals(LostHandlers.on(view, nodeId))) {
+            return null;
+        }
+        return new Command.WriteKeyValues(List.of(
+                lost.isEmpty()
+                        ? LostHandlers.TABLE.delete(nodeId, Command.ANY_INDEX)
+                        : LostHandlers.TABLE.put(nodeId, lost, Command.ANY_INDEX)));
+    }
+
     /** The allocations that may start, and that the session has not claimed yet. */
     List<AllocationId> claimable() {
         return claimable;
@@ -296,7 +341,7 @@ public final class WorkerDifference {
 
     /** How many more allocations a response could start, if the entry hands room on to them. */
     int spareStartCount() {
-        return view.follows(ApplyRule.LEADERS_DECIDE) ? startsMax - starts.size() - claimable.size() : 0;
+        return view.follows(ApplyRule.LEADERS_DECIDE) ? Math.max(0, startsMax - starts.size() - claimable.size()) : 0;
     }
 
     /** The claimed allocations that the worker does not know. */

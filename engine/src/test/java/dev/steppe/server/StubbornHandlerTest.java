@@ -187,9 +187,7 @@ final class StubbornHandlerTest {
 
         TaskId<String> small = submit(ECHO, "small");
 
-        assertEquals(
-                List.of(nodeOfSmall),
-                nodesOf(small));
+        assertEquals(List.of(nodeOfSmall), nodesOf(small));
     }
 
     /** The small task that has preempted it is placed at once, and so is the next task in the rest of its room. */
@@ -251,7 +249,9 @@ final class StubbornHandlerTest {
         }
 
         assertEquals(State.RUNNING, stateOf(urgent));
-        assertEquals(1, manual.done(manual.engine.tasks().status(urgent)).orElseThrow().attempt());
+        assertEquals(
+                1,
+                manual.done(manual.engine.tasks().status(urgent)).orElseThrow().attempt());
     }
 
     @Test
@@ -264,5 +264,21 @@ final class StubbornHandlerTest {
         startWorker(node("n2", 4).withAmount("links", 1));
 
         assertEquals(State.RUNNING, stateOf(next));
+    }
+
+    @Test
+    void itKeepsItsRoomAfterItsNodeWasDown() throws InterruptedException {
+        startWorker("n1", 2);
+        runStubborn(ECHO);
+
+        manual.must(manual.engine.down("n1"));
+        passMinutes(1);
+
+        assertEquals(1, started.size()); // The next run of the same task fits beside it.
+        started.remove();
+        submit(ECHO.withPriority(90), "next");
+        assertEquals(0, started.size());
+        release();
+        assertEquals(1, started.size());
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.leader.job;
 
+import dev.steppe.claim.LostHandlers;
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.RetryHolds;
 import dev.steppe.command.Command;
@@ -33,7 +34,7 @@ public final class StrandedWorkWatcher {
 
     private static final Transition MIGRATE = new Transition(true, false, false, false);
 
-    /** The nodes on which a handler may be stopping. */
+    /** The nodes on which a handler may be stopping, or is lost. */
     private final Set<String> nodeIds = new TreeSet<>();
 
     private long dueMs;
@@ -42,6 +43,7 @@ public final class StrandedWorkWatcher {
     public void start(StateView view) {
         stop();
         view.forEachShuttingDown(rows -> read(rows, view));
+        nodeIds.addAll(LostHandlers.TABLE.keys(view));
     }
 
     public void stop() {
@@ -53,6 +55,13 @@ public final class StrandedWorkWatcher {
     public void published(StateView view) {
         if (view.shuttingDownCount() > 0) {
             read(view.journal().allocationCursor(), view);
+        }
+        List<String> keys = view.journal().keys();
+        for (int i = 0; i < keys.size(); i++) {
+            String nodeId = LostHandlers.TABLE.keyOf(keys.get(i));
+            if (nodeId != null) {
+                nodeIds.add(nodeId);
+            }
         }
     }
 
@@ -83,7 +92,7 @@ public final class StrandedWorkWatcher {
         }
     }
 
-    /** Marks the stranded work of the node, and returns whether a handler is still stopping there. */
+    /** Marks the stranded work of the node, and returns whether a handler is still stopping or lost there. */
     private static boolean check(NodeRow node, StateView view, long nowMs, Consumer<Command> proposals) {
         List<Allocation> stopping = view.shuttingDownOn(node.ordinal()).stream()
                 .filter(row -> hasHandler(row.slot().job(), view))
@@ -91,19 +100,21 @@ public final class StrandedWorkWatcher {
         List<Allocation> late = stopping.stream()
                 .filter(row -> row.history().modifyTimeMs() + StartOrder.HANDLER_WAIT_MS <= nowMs)
                 .toList();
-        if (!late.isEmpty()) {
-            List<AllocationId> ids = strandedOn(node, late, view);
+        LostHandlers lost = LostHandlers.on(view, node.node().id());
+        if (!late.isEmpty() || !lost.isEmpty()) {
+            List<AllocationId> ids = strandedOn(node, late, lost, view);
             for (int from = 0; from < ids.size(); from += IDS_MAX) {
                 List<AllocationId> part = ids.subList(from, Math.min(ids.size(), from + IDS_MAX));
                 proposals.accept(new Command.MarkAllocations(part, MIGRATE, Trigger.ALLOC_STOP));
             }
         }
-        return !stopping.isEmpty();
+        return !stopping.isEmpty() || !lost.isEmpty();
     }
 
-    /** The new allocations that do not fit beside the late handlers, or that await one of them by name. */
-    private static List<AllocationId> strandedOn(NodeRow node, List<Allocation> late, StateView view) {
-        NodeAmounts used = late.stream().map(NodeAmounts::freedByStopOf).reduce(NodeAmounts.NONE, NodeAmounts::plus);
+    /** The new allocations that do not fit beside the late and lost handlers, or that await a late handler by name. */
+    private static List<AllocationId> strandedOn(
+            NodeRow node, List<Allocation> late, LostHandlers lost, StateView view) {
+        NodeAmounts used = late.stream().map(NodeAmounts::freedByStopOf).reduce(lost.sum(), NodeAmounts::plus);
         Set<AllocationId> stranded = new TreeSet<>();
         used.displacedOn(node.ordinal(), view).forEach(row -> stranded.add(row.id()));
         return view.liveAllocationsOn(node.ordinal()).stream()
