@@ -33,7 +33,6 @@ import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.command.ReportItem;
-import dev.steppe.command.Submission;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
@@ -72,7 +71,6 @@ import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
-import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.model.rollout.Deployment;
@@ -253,8 +251,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
     }
 
     private CompletableFuture<EngineAnswer> submitIf(Job job, long checkIndex) {
-        amounts.check(job);
-        misspellings.check(job);
+        check(job);
         long submitTimeMs = wallClock.time();
         return sender.send(requestId -> new GatewayMessage.Submit(requestId, job, checkIndex, submitTimeMs));
     }
@@ -265,44 +262,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         if (all.stream().allMatch(job -> Dependency.allOf(job).isEmpty())) {
             return Engine.super.submitAll(all);
         }
-        return JointSubmission.submit(all.stream().map(JointSubmission.Step::of).toList(), new StepSender(all));
-    }
-
-    /** Sends the jobs of one {@link #submitAll}. */
-    private final class StepSender implements JointSubmission.Sender<EngineAnswer> {
-        private final List<Job> jobs;
-
-        StepSender(List<Job> jobs) {
-            this.jobs = jobs;
-        }
-
-        @Override
-        public CompletableFuture<EngineAnswer> submit(int position, List<String> togetherIds) {
-            Job job = jobs.get(position);
-            // This view has the entries that accepted the awaited jobs, so it is not behind the region's level.
-            if (togetherIds.isEmpty() || !server.view().follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
-                return submitIf(job, Command.ANY_INDEX);
-            }
-            amounts.check(job);
-            misspellings.check(job);
-            Submission step = new Submission(job, Command.ANY_INDEX, wallClock.time());
-            return propose(new Command.Submit(step.with(Submission.TOGETHER_IDS, List.copyOf(togetherIds))));
-        }
-
-        @Override
-        public boolean isAccepted(EngineAnswer response) {
-            return response instanceof EngineAnswer.Accepted;
-        }
-
-        @Override
-        public boolean isRefused(EngineAnswer response) {
-            return response instanceof EngineAnswer.Refused;
-        }
-
-        @Override
-        public EngineAnswer refuse(int position, Refusal refusal) {
-            return EngineAnswer.Refused.of(refusal);
-        }
+        return new JointSubmissionSender(all, server, sender, wallClock, this::check).submitAll();
     }
 
     @Override
@@ -519,6 +479,11 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         return workers.sync(request, sender);
     }
 
+    private void check(Job job) {
+        amounts.check(job);
+        misspellings.check(job);
+    }
+
     private void check(@Nullable Node node) {
         if (node != null) {
             amounts.check(node);
@@ -628,37 +593,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> removeNode(String nodeId) {
-        Command purge = new Command.PurgeNode(Required.value("nodeId", nodeId));
-        return sender.onceCurrentIf(rights -> rights.allows(Capability.NODE_WRITE), view -> {
-            for (Volume volume : view.volumes()) {
-                if (volume.kind() == Volume.Kind.HOST && volume.where().equals(nodeId)) {
-                    return refused(RefusalCode.NODE_HAS_VOLUME, nodeId, volume.id());
-                }
-            }
-            return then(
-                    proposeChecked(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)),
-                    () -> emptied(nodeId)
-                            .thenCompose(_ -> proposeChecked(purge))
-                            .exceptionally(fault -> notRemoved(nodeId, fault)));
-        });
-    }
-
-    private static EngineAnswer notRemoved(String nodeId, Throwable fault) {
-        Throwable cause = Objects.requireNonNullElse(fault.getCause(), fault);
-        return new EngineAnswer.Unknown("node " + nodeId + " is down, but not removed yet: " + cause.getMessage());
-    }
-
-    /** Completes when the planners have seen that the node is down. */
-    private CompletableFuture<StateView> emptied(String nodeId) {
-        CompletableFuture<StateView> all = CompletableFuture.completedFuture(server.view());
-        for (JobKey job : new EngineViewOf(server.view())
-                .allocationsOn(nodeId).stream()
-                        .map(row -> row.slot().job())
-                        .distinct()
-                        .toList()) {
-            all = all.thenCompose(_ -> leader.settled(job, view -> view));
-        }
-        return all;
+        return new NodeRemoval(Required.value("nodeId", nodeId), server, leader).run(sender);
     }
 
     @Override
