@@ -1,5 +1,6 @@
 package dev.steppe.claim;
 
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -173,7 +174,7 @@ public final class Claims {
         }
         Predicate<Precedence> binds = retries.narrow(Promise.binding(quotaClaims, job, position), job, quota);
         return kept.plus(
-                QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims, retries.binding(job, position, quota)));
+                QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims, retries.binding(job, position, Purpose.PLACEMENT, quota)));
     }
 
     /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the region's limits. */

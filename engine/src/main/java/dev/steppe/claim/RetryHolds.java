@@ -29,6 +29,18 @@ public final class RetryHolds {
     private final Map<String, List<OfNode>> byNodeId; // its order has no effect
     private final List<OfAccount> ofAccounts;
 
+    /** What a job wants the room for. The two differ only in a hold at the job's own position. */
+    public enum Purpose {
+        /** The job places now, and may take the room of such a hold. */
+        PLACEMENT,
+        /** The job reserves, and has to expect that the holder takes that room first. */
+        RESERVATION;
+
+        private boolean yieldsTo(QueuePosition hold, QueuePosition own) {
+            return this == PLACEMENT ? hold.isBefore(own) : !own.isBefore(hold);
+        }
+    }
+
     /**
      * What a job keeps of one node.
      *
@@ -36,15 +48,15 @@ public final class RetryHolds {
      *     {@link NodeClaim.Span}
      */
     public record OfNode(JobKey job, QueuePosition position, NodeAmounts amounts, long endMs) {
-        private boolean binds(@Nullable JobKey other, QueuePosition otherPosition) {
-            return position.isBefore(otherPosition) && !job.equals(other);
+        private boolean binds(@Nullable JobKey other, QueuePosition otherPosition, Purpose purpose) {
+            return purpose.yieldsTo(position, otherPosition) && !job.equals(other);
         }
     }
 
     /** What a job keeps of a quota, or of the {@linkplain QuotaClaim#LIMITS limits}. */
     public record OfAccount(JobKey job, QueuePosition position, String quota, Usage amounts, long endMs) {
-        private boolean binds(JobKey other, QueuePosition otherPosition, String otherQuota) {
-            return quota.equals(otherQuota) && position.isBefore(otherPosition) && !job.equals(other);
+        private boolean binds(JobKey other, QueuePosition otherPosition, Purpose purpose, String otherQuota) {
+            return quota.equals(otherQuota) && purpose.yieldsTo(position, otherPosition) && !job.equals(other);
         }
     }
 
@@ -98,45 +110,25 @@ public final class RetryHolds {
         NodeAmounts sum = NodeAmounts.NONE;
         for (int i = 0; i < holds.size(); i++) {
             OfNode hold = holds.get(i);
-            sum = hold.binds(job, position) ? sum.plus(hold.amounts) : sum;
+            sum = hold.binds(job, position, Purpose.PLACEMENT) ? sum.plus(hold.amounts) : sum;
         }
         return sum;
     }
 
     /** The holds on the node that bind a job at {@code position}. */
-    public List<OfNode> binding(JobKey job, QueuePosition position, int ordinal, StateView view) {
+    public List<OfNode> binding(JobKey job, QueuePosition position, Purpose purpose, int ordinal, StateView view) {
         List<OfNode> holds = on(ordinal, view);
         return holds.isEmpty()
                 ? holds
-                : holds.stream().filter(hold -> hold.binds(job, position)).toList();
+                : holds.stream().filter(hold -> hold.binds(job, position, purpose)).toList();
     }
 
     /** The holds on a quota, or on the limits, that bind a job at {@code position}. */
-    public List<OfAccount> binding(JobKey job, QueuePosition position, String quota) {
+    public List<OfAccount> binding(JobKey job, QueuePosition position, Purpose purpose, String quota) {
         return ofAccounts.isEmpty()
                 ? ofAccounts
                 : ofAccounts.stream()
-                        .filter(hold -> hold.binds(job, position, quota))
-                        .toList();
-    }
-
-    /** The holds on the node whose retries a reservation at {@code position} cannot keep off. */
-    public List<OfNode> expectedBy(JobKey job, QueuePosition position, int ordinal, StateView view) {
-        List<OfNode> holds = on(ordinal, view);
-        return holds.isEmpty()
-                ? holds
-                : holds.stream()
-                        .filter(hold -> !position.isBefore(hold.position) && !hold.job.equals(job))
-                        .toList();
-    }
-
-    /** The holds on a quota, or on the limits, whose retries a reservation at {@code position} cannot keep off. */
-    public List<OfAccount> expectedBy(JobKey job, QueuePosition position, String quota) {
-        return ofAccounts.isEmpty()
-                ? ofAccounts
-                : ofAccounts.stream()
-                        .filter(hold ->
-                                hold.quota.equals(quota) && !position.isBefore(hold.position) && !hold.job.equals(job))
+                        .filter(hold -> hold.binds(job, position, purpose, quota))
                         .toList();
     }
 
@@ -155,7 +147,7 @@ public final class RetryHolds {
         Usage sum = Usage.NONE;
         for (int i = 0; i < ofAccounts.size(); i++) {
             OfAccount hold = ofAccounts.get(i);
-            if (hold.binds(job, position, quota)) {
+            if (hold.binds(job, position, Purpose.PLACEMENT, quota)) {
                 sum = sum.plus(hold.amounts);
             }
         }

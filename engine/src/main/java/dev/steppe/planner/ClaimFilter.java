@@ -8,6 +8,7 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -335,7 +336,7 @@ final class ClaimFilter {
     /** What the reservations leave of {@code free}, which leaves out the holds of retries already. */
     private NodeAmounts spare(NodeAmounts free, int ordinal, NodeClaim claim, long endMs) {
         return NodeClaim.spareBeside(
-                claims.retries().binding(job, position, ordinal, proposal.view()),
+                claims.retries().binding(job, position, Purpose.PLACEMENT, ordinal, proposal.view()),
                 free,
                 claim.reservations(),
                 bindsOn(ordinal, claim),

@@ -6,6 +6,7 @@ import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QuotaClaim;
 import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Usage;
@@ -155,17 +156,10 @@ final class Account {
     }
 
     /** What other jobs keep of this account for their retries, as far as it binds the waiter. */
-    List<RetryHolds.OfAccount> holdsAgainst(Waiter waiter) {
+    List<RetryHolds.OfAccount> holdsAgainst(Waiter waiter, Purpose purpose) {
         return kept.isEmpty() || !RetryHolds.bind(waiter.row.type())
                 ? List.of()
-                : owner.retries().binding(waiter.job, waiter.position, id.claimName());
-    }
-
-    /** The holds on this account that count as running retries in the waiter's reservation. */
-    List<RetryHolds.OfAccount> retriesExpectedBy(Waiter waiter) {
-        return kept.isEmpty() || !RetryHolds.bind(waiter.row.type())
-                ? List.of()
-                : owner.retries().expectedBy(waiter.job, waiter.position, id.claimName());
+                : owner.retries().binding(waiter.job, waiter.position, purpose, id.claimName());
     }
 
     /** Grows with each change of its usage or its claims. */
@@ -324,7 +318,7 @@ final class Account {
             Usage all = owner.retries().against(waiter.job, waiter.position, id.claimName());
             sum = id.partOf(all, all.amounts());
         }
-        List<RetryHolds.OfAccount> holds = holdsAgainst(waiter);
+        List<RetryHolds.OfAccount> holds = holdsAgainst(waiter, Purpose.PLACEMENT);
         for (Reserved other : counted) {
             sum = endMs > other.startMs() && binds.test(other.precedence())
                     ? sum.plus(RetryHolds.beyond(holds, other.claim))

@@ -4,6 +4,7 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RetryHolds.Purpose;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -164,7 +165,7 @@ final class FleetRoom {
             return 0;
         }
         RetryHolds retries = parts.claims().retries();
-        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, kind.ordinal);
+        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.PLACEMENT, kind.ordinal);
         NodeAmounts granted = NodeAmounts.NONE;
         for (int i = 0; i < holds.size(); i++) {
             granted = granted.plus(holds.get(i).amounts());

@@ -6,6 +6,7 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.command.Heir;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -157,9 +158,9 @@ final class HeirSearch implements Supply {
                 && (parts.shares() == null || waiter.job.namespace().equals(room.namespace()))
                 && parts.reader().isPlain(waiter)
                 && check.plainAmountOf(job.spec(), node, view) != null
-                && parts.holdsAgainst(waiter, node.ordinal()).isEmpty()
+                && parts.holdsAgainst(waiter, Purpose.PLACEMENT, node.ordinal()).isEmpty()
                 && wanted.stream()
-                        .allMatch(account -> account.holdsAgainst(waiter).isEmpty())
+                        .allMatch(account -> account.holdsAgainst(waiter, Purpose.PLACEMENT).isEmpty())
                 && !isReservedAgainst(waiter.job, waiter.position);
     }
 

@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.model.job.JobKey;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -137,7 +138,7 @@ final class Holders implements Iterable<Candidate> {
     void onRetryHold(int ordinal) {
         for (Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = holderOf(reservation);
-            if (!parts.retriesExpectedBy(holder.waiter, ordinal).isEmpty()) {
+            if (!parts.holdsAgainst(holder.waiter, Purpose.RESERVATION, ordinal).isEmpty()) {
                 mark(holder, Urgency.MUST_SEARCH);
             }
         }

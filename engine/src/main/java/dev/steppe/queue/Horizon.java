@@ -6,6 +6,7 @@ import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -119,7 +120,7 @@ record Horizon(
     Opening opening(int ordinal, NodeAmounts need) {
         NodeOutlook outlook = outlook(ordinal);
         List<Reservation> ahead = parts.claims().aheadOf(precedence(), ordinal);
-        List<RetryHolds.OfNode> holds = parts.retriesExpectedBy(waiter, ordinal);
+        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.RESERVATION, ordinal);
         // From the latest end backwards, as long as the need fits beside those that end later.
         NodeAmounts beside = NodeAmounts.NONE;
         Opening best = null;
@@ -166,7 +167,7 @@ record Horizon(
 
     /** Whether {@code need} fits on the node only after the retry of a job ahead has run. */
     boolean awaitsRetry(int ordinal, NodeAmounts need) {
-        List<RetryHolds.OfNode> holds = parts.retriesExpectedBy(waiter, ordinal);
+        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.RESERVATION, ordinal);
         return !holds.isEmpty() && startMsDespite(holds, need, outlook(ordinal)) == Ending.NEVER;
     }
 
@@ -174,7 +175,7 @@ record Horizon(
     long retriesEndMs(Account account, Usage need) {
         Usage staying = Usage.NONE;
         long endMs = 0;
-        for (RetryHolds.OfAccount hold : account.retriesExpectedBy(waiter)) {
+        for (RetryHolds.OfAccount hold : account.holdsAgainst(waiter, Purpose.RESERVATION)) {
             staying = staying.plus(
                     account.id.partOf(hold.amounts(), hold.amounts().amounts()));
             endMs = Math.max(endMs, Math.min(Ending.SOME_TIME, hold.endMs()));

@@ -7,6 +7,7 @@ import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Shortfall;
@@ -180,7 +181,7 @@ final class NodeOffering implements Supply {
         }
         NodeAmounts left = usable.minus(kept);
         return left.min(NodeClaim.spareBeside(
-                parts.holdsAgainst(waiter, ordinal), left, reservations, binds, Ending.after(nowMs, runMs)));
+                parts.holdsAgainst(waiter, Purpose.PLACEMENT, ordinal), left, reservations, binds, Ending.after(nowMs, runMs)));
     }
 
     @Override

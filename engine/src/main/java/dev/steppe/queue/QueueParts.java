@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.state.StateView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +22,9 @@ record QueueParts(
     }
 
     /** What other jobs keep of the node for their retries, as far as it binds the waiter. */
-    List<RetryHolds.OfNode> holdsAgainst(Waiter waiter, int ordinal) {
+    List<RetryHolds.OfNode> holdsAgainst(Waiter waiter, Purpose purpose, int ordinal) {
         return RetryHolds.bind(waiter.row.type())
-                ? claims.retries().binding(waiter.job, waiter.position, ordinal, view())
-                : List.of();
-    }
-
-    /** The holds on the node that count as running retries in the waiter's reservation. */
-    List<RetryHolds.OfNode> retriesExpectedBy(Waiter waiter, int ordinal) {
-        return RetryHolds.bind(waiter.row.type())
-                ? claims.retries().expectedBy(waiter.job, waiter.position, ordinal, view())
+                ? claims.retries().binding(waiter.job, waiter.position, purpose, ordinal, view())
                 : List.of();
     }
 }

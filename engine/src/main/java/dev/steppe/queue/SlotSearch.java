@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.NodeClaim.Reservation;
+import dev.steppe.claim.RetryHolds.Purpose;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -211,7 +212,7 @@ final class SlotSearch {
     private boolean isHeldByOthers(int ordinal, List<Reservation> ahead) {
         int ownCount = horizon.previous().held(ordinal) != null ? 1 : 0;
         return parts.calendar().isHeld(ordinal)
-                || !parts.retriesExpectedBy(demand.waiter, ordinal).isEmpty()
+                || !parts.holdsAgainst(demand.waiter, Purpose.RESERVATION, ordinal).isEmpty()
                 || parts.claims().reservationsOn(ordinal).size() > ahead.size() + ownCount;
     }
 
