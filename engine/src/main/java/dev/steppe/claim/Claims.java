@@ -1,6 +1,6 @@
 package dev.steppe.claim;
 
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claims of waiting jobs, retries and queued moves on the nodes and quotas in one view, from which planners keep
+ * The claims of waiting jobs, retries, stopping tasks and queued moves on the nodes and quotas in one view, from which planners keep
  * other jobs ({@code engine/docs/internals/queue.md#claims}). Immutable; the leader publishes it with that view.
  *
  * <p>A claim holds amounts of a node (CPU, memory, disk, cores, devices, static ports) and of a quota; the rest is open
@@ -32,7 +32,7 @@ public final class Claims {
     private final @Nullable FutureView future;
     private final QueueOrder order;
     private final @Nullable MoveHold[] holds; // by ordinal
-    private final RetryHolds retries;
+    private final RoomHolds roomHolds;
     private final @Nullable JobKey yieldingGang;
 
     /**
@@ -54,7 +54,7 @@ public final class Claims {
         this.quotaClaims = quotaClaims;
         future = null;
         holds = NO_HOLDS;
-        retries = RetryHolds.NONE;
+        roomHolds = RoomHolds.NONE;
         yieldingGang = null;
         order = QueueOrder.BY_AGE;
     }
@@ -63,11 +63,11 @@ public final class Claims {
             Claims other,
             QueueOrder order,
             @Nullable MoveHold[] holds,
-            RetryHolds retries,
+            RoomHolds roomHolds,
             @Nullable JobKey yieldingGang) {
         this.yieldingGang = yieldingGang;
         this.holds = holds;
-        this.retries = retries;
+        this.roomHolds = roomHolds;
         viewIndex = other.viewIndex;
         nowMs = other.nowMs;
         byOrdinal = other.byOrdinal;
@@ -86,7 +86,7 @@ public final class Claims {
         quotaClaims = List.of();
         this.future = future;
         holds = NO_HOLDS;
-        retries = RetryHolds.NONE;
+        roomHolds = RoomHolds.NONE;
         yieldingGang = null;
         order = QueueOrder.BY_AGE;
     }
@@ -98,31 +98,31 @@ public final class Claims {
 
     /** A copy for a queue with this order. */
     public Claims inOrder(QueueOrder newOrder) {
-        return new Claims(this, newOrder, holds, retries, yieldingGang);
+        return new Claims(this, newOrder, holds, roomHolds, yieldingGang);
     }
 
     /**
      * A copy with the holds of moves. The array is by ordinal, empty if there are no holds, and not written any more.
      */
     public Claims beside(@Nullable MoveHold[] newHolds) {
-        return newHolds.length == 0 ? this : new Claims(this, order, newHolds, retries, yieldingGang);
+        return newHolds.length == 0 ? this : new Claims(this, order, newHolds, roomHolds, yieldingGang);
     }
 
-    /** A copy with the room that jobs keep for their retries. */
-    public Claims beside(RetryHolds newRetries) {
-        return newRetries.isEmpty() ? this : new Claims(this, order, holds, newRetries, yieldingGang);
+    /** A copy with the room that retries and stopping tasks hold. */
+    public Claims beside(RoomHolds newRoomHolds) {
+        return newRoomHolds.isEmpty() ? this : new Claims(this, order, holds, newRoomHolds, yieldingGang);
     }
 
-    /** The claims as a job of this type meets them; see {@link RetryHolds#bind}. */
+    /** The claims as a job of this type meets them; see {@link RoomHolds#bind}. */
     public Claims metBy(JobType type) {
-        return retries.isEmpty() || RetryHolds.bind(type)
+        return roomHolds.isEmpty() || RoomHolds.bind(type)
                 ? this
-                : new Claims(this, order, holds, RetryHolds.NONE, yieldingGang);
+                : new Claims(this, order, holds, RoomHolds.NONE, yieldingGang);
     }
 
     /** A copy in which this gang has to stop its members; null = no gang has to. */
     public Claims yielding(@Nullable JobKey gang) {
-        return gang == null ? this : new Claims(this, order, holds, retries, gang);
+        return gang == null ? this : new Claims(this, order, holds, roomHolds, gang);
     }
 
     /** The gang that has to stop its members, because a gang ahead of it waits for their room; null if none. */
@@ -134,8 +134,8 @@ public final class Claims {
         return order;
     }
 
-    public RetryHolds retries() {
-        return retries;
+    public RoomHolds roomHolds() {
+        return roomHolds;
     }
 
     /** What moves hold of the node; null if nothing. */
@@ -168,13 +168,13 @@ public final class Claims {
      * {@link QuotaClaim#runMsOf}.
      */
     public Usage onQuota(String quota, JobKey job, QueuePosition position, long runMs) {
-        Usage kept = retries.against(job, position, quota);
+        Usage kept = roomHolds.against(job, position, quota);
         if (quotaClaims.isEmpty()) {
             return kept;
         }
-        Predicate<Precedence> binds = retries.narrow(Promise.binding(quotaClaims, job, position), job, quota);
+        Predicate<Precedence> binds = roomHolds.narrow(Promise.binding(quotaClaims, job, position), job, quota);
         return kept.plus(
-                QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims, retries.binding(job, position, Purpose.PLACEMENT, quota)));
+                QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims, roomHolds.binding(job, position, Purpose.PLACEMENT, quota)));
     }
 
     /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the region's limits. */
@@ -198,7 +198,7 @@ public final class Claims {
                 && quotaClaims.isEmpty()
                 && future == null
                 && holds.length == 0
-                && retries.isEmpty()
+                && roomHolds.isEmpty()
                 && yieldingGang == null;
     }
 

@@ -64,14 +64,14 @@ public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
      * very room that it keeps, which must not count twice.
      */
     public static NodeAmounts spareBeside(
-            List<RetryHolds.OfNode> holds,
+            List<RoomHolds.OfNode> holds,
             NodeAmounts free,
             List<Reservation> reservations,
             Predicate<Precedence> binds,
             long endMs) {
         NodeAmounts once = free;
         for (int i = 0; i < holds.size(); i++) {
-            RetryHolds.OfNode hold = holds.get(i);
+            RoomHolds.OfNode hold = holds.get(i);
             for (Reservation own : reservations) {
                 if (own.precedence.job().equals(hold.job()) && endMs > own.startMs && binds.test(own.precedence)) {
                     once = once.plus(hold.amounts().withoutPorts().min(own.amounts.withoutPorts()));

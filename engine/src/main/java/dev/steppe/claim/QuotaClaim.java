@@ -47,11 +47,11 @@ public record QuotaClaim(String quota, Precedence precedence, Usage amounts, lon
             long endMs,
             String quota,
             List<QuotaClaim> claims,
-            List<RetryHolds.OfAccount> holds) {
+            List<RoomHolds.OfAccount> holds) {
         Usage sum = Usage.NONE;
         for (QuotaClaim claim : claims) {
             if (claim.quota.equals(quota) && endMs > claim.startMs && binds.test(claim.precedence)) {
-                sum = sum.plus(RetryHolds.beyond(holds, claim));
+                sum = sum.plus(RoomHolds.beyond(holds, claim));
             }
         }
         return sum;

@@ -8,7 +8,7 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -149,7 +149,7 @@ final class ClaimFilter {
 
     /** Records the predecessor of the next allocation; null = none. */
     void follow(@Nullable AllocationId previous) {
-        AllocationCursor row = previous == null || claims.retries().isEmpty()
+        AllocationCursor row = previous == null || claims.roomHolds().isEmpty()
                 ? null
                 : proposal.view().cursorAt(previous);
         previousNodeId = row == null ? "" : row.nodeId();
@@ -189,10 +189,10 @@ final class ClaimFilter {
 
     /** The nodes with a grant, a reservation or a hold. Read-only. */
     BitSet claimedNodes() {
-        if (claims.holdsEndOrdinal() == 0 && claims.retries().isEmpty()) {
+        if (claims.holdsEndOrdinal() == 0 && claims.roomHolds().isEmpty()) {
             return grantedNodes.claimed();
         }
-        BitSet nodes = claims.retries().ordinals(proposal.view());
+        BitSet nodes = claims.roomHolds().ordinals(proposal.view());
         nodes.or(grantedNodes.claimed());
         for (int ordinal = 0; ordinal < claims.holdsEndOrdinal(); ordinal++) {
             if (claims.holdOn(ordinal) != null) {
@@ -219,7 +219,7 @@ final class ClaimFilter {
             return Claim.MOVES;
         }
         if (ordinal != replacedOn
-                && !claims.retries().on(ordinal, proposal.view()).isEmpty()) {
+                && !claims.roomHolds().on(ordinal, proposal.view()).isEmpty()) {
             NodeAmounts ofAll = held.plus(spared(ordinal));
             held = held.plus(keptOn(ordinal));
             if (!leaves(held, ordinal, group)) {
@@ -267,9 +267,9 @@ final class ClaimFilter {
         return hold == null || (!sparesLaterJobs && outranks(hold)) ? NodeAmounts.NONE : hold.against(job);
     }
 
-    /** What other jobs keep for their retries against this job. */
+    /** What the retries and stopping tasks of other jobs hold against this job. */
     private NodeAmounts keptOn(int ordinal) {
-        return claims.retries().against(job, position, ordinal, proposal.view());
+        return claims.roomHolds().against(job, position, ordinal, proposal.view());
     }
 
     /**
@@ -280,7 +280,7 @@ final class ClaimFilter {
         StateView view = proposal.view();
         boolean sparesOwn =
                 !version.spec().isGang() && !view.nodeAt(ordinal).node().id().equals(previousNodeId);
-        return claims.retries().against(sparesOwn ? null : job, QueuePosition.LAST, ordinal, view);
+        return claims.roomHolds().against(sparesOwn ? null : job, QueuePosition.LAST, ordinal, view);
     }
 
     private boolean outranks(MoveHold hold) {
@@ -333,10 +333,10 @@ final class ClaimFilter {
         return left.min(spare(left, ordinal, claim, Long.MAX_VALUE));
     }
 
-    /** What the reservations leave of {@code free}, which leaves out the holds of retries already. */
+    /** What the reservations leave of {@code free}, which leaves out the room holds already. */
     private NodeAmounts spare(NodeAmounts free, int ordinal, NodeClaim claim, long endMs) {
         return NodeClaim.spareBeside(
-                claims.retries().binding(job, position, Purpose.PLACEMENT, ordinal, proposal.view()),
+                claims.roomHolds().binding(job, position, Purpose.PLACEMENT, ordinal, proposal.view()),
                 free,
                 claim.reservations(),
                 bindsOn(ordinal, claim),
@@ -346,7 +346,7 @@ final class ClaimFilter {
     private Predicate<Precedence> bindsOn(int ordinal, NodeClaim claim) {
         Predicate<Precedence> byOrder =
                 claims.hasShares() ? Promise.binding(claim.reservations(), job, position) : binds;
-        return claims.retries().narrow(byOrder, job, ordinal, proposal.view());
+        return claims.roomHolds().narrow(byOrder, job, ordinal, proposal.view());
     }
 
     /** An allocation was placed on the node. */

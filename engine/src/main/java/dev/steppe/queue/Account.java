@@ -5,8 +5,8 @@ import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QuotaClaim;
-import dev.steppe.claim.RetryHolds;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Usage;
@@ -58,7 +58,7 @@ final class Account {
     /** The least that any demand needs of this account. */
     private final Usage leastNeed;
 
-    private List<RetryHolds.OfAccount> kept;
+    private List<RoomHolds.OfAccount> kept;
     private QuotaLimit limit;
     private Usage used;
     private long usedIndex;
@@ -123,7 +123,7 @@ final class Account {
         this.owner = owner;
         this.calendar = calendar;
         leastNeed = id.leastNeed();
-        kept = owner.retries().onAccount(id.claimName());
+        kept = owner.roomHolds().onAccount(id.claimName());
         limit = id.limitIn(calendar.view());
         used = id.usageIn(calendar.view());
         usedIndex = calendar.view().index();
@@ -146,9 +146,9 @@ final class Account {
     }
 
     /** Sets the room that jobs keep in this account for their retries. */
-    void keep(RetryHolds retries) {
-        List<RetryHolds.OfAccount> before = kept;
-        kept = retries.onAccount(id.claimName());
+    void keep(RoomHolds roomHolds) {
+        List<RoomHolds.OfAccount> before = kept;
+        kept = roomHolds.onAccount(id.claimName());
         if (!kept.equals(before)) {
             onChange(true);
             owner.onReservable(this);
@@ -156,10 +156,10 @@ final class Account {
     }
 
     /** What other jobs keep of this account for their retries, as far as it binds the waiter. */
-    List<RetryHolds.OfAccount> holdsAgainst(Waiter waiter, Purpose purpose) {
-        return kept.isEmpty() || !RetryHolds.bind(waiter.row.type())
+    List<RoomHolds.OfAccount> holdsAgainst(Waiter waiter, Purpose purpose) {
+        return kept.isEmpty() || !RoomHolds.bind(waiter.row.type())
                 ? List.of()
-                : owner.retries().binding(waiter.job, waiter.position, purpose, id.claimName());
+                : owner.roomHolds().binding(waiter.job, waiter.position, purpose, id.claimName());
     }
 
     /** Grows with each change of its usage or its claims. */
@@ -313,15 +313,15 @@ final class Account {
         Predicate<Precedence> binds = Promise.binding(counted, waiter.job, waiter.position);
         long endMs = Ending.after(nowMs, waiter.runMs());
         Usage sum = Usage.NONE;
-        if (!kept.isEmpty() && RetryHolds.bind(waiter.row.type())) {
-            binds = owner.retries().narrow(binds, waiter.job, id.claimName());
-            Usage all = owner.retries().against(waiter.job, waiter.position, id.claimName());
+        if (!kept.isEmpty() && RoomHolds.bind(waiter.row.type())) {
+            binds = owner.roomHolds().narrow(binds, waiter.job, id.claimName());
+            Usage all = owner.roomHolds().against(waiter.job, waiter.position, id.claimName());
             sum = id.partOf(all, all.amounts());
         }
-        List<RetryHolds.OfAccount> holds = holdsAgainst(waiter, Purpose.PLACEMENT);
+        List<RoomHolds.OfAccount> holds = holdsAgainst(waiter, Purpose.PLACEMENT);
         for (Reserved other : counted) {
             sum = endMs > other.startMs() && binds.test(other.precedence())
-                    ? sum.plus(RetryHolds.beyond(holds, other.claim))
+                    ? sum.plus(RoomHolds.beyond(holds, other.claim))
                     : sum;
         }
         return sum;

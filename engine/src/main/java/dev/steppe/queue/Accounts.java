@@ -3,7 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.claim.Claims;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.QuotaClaim;
-import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RoomHolds;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.Node;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ final class Accounts {
     private final List<Account> limits = new ArrayList<>();
     private final Calendar calendar;
     private final boolean hasShares;
-    private RetryHolds retries = RetryHolds.NONE;
+    private RoomHolds roomHolds = RoomHolds.NONE;
     private @Nullable List<QuotaClaim> snapshot; // null after a change
 
     Accounts(Calendar calendar, boolean hasShares) {
@@ -87,13 +87,13 @@ final class Accounts {
     }
 
     /** Sets what jobs keep for their retries. */
-    void keep(RetryHolds newRetries) {
-        retries = newRetries;
-        opened.forEach(account -> account.keep(newRetries));
+    void keep(RoomHolds newRoomHolds) {
+        roomHolds = newRoomHolds;
+        opened.forEach(account -> account.keep(newRoomHolds));
     }
 
-    RetryHolds retries() {
-        return retries;
+    RoomHolds roomHolds() {
+        return roomHolds;
     }
 
     boolean hasShares() {

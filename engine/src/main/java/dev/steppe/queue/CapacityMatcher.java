@@ -6,7 +6,7 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
-import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RoomHolds;
 import dev.steppe.command.Heir;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
@@ -279,14 +279,14 @@ final class CapacityMatcher {
         owners.onHolds(holds, changed);
     }
 
-    /** Sets the room that jobs keep for their retries. */
+    /** Sets the room that retries and stopping tasks hold. */
     @SuppressWarnings("ReferenceEquality") // Each change makes a new object.
-    void onRetries(RetryHolds retries) {
-        if (retries != claims.retries()) {
-            RetryHolds before = claims.retries();
-            claims.keep(retries, parts.view());
-            retries.ordinalsUnlike(before, parts.view()).stream().forEach(reservations::onRetryHold);
-            parts.accounts().keep(retries);
+    void onRoomHolds(RoomHolds roomHolds) {
+        if (roomHolds != claims.roomHolds()) {
+            RoomHolds before = claims.roomHolds();
+            claims.keep(roomHolds, parts.view());
+            roomHolds.ordinalsUnlike(before, parts.view()).stream().forEach(reservations::onRoomHold);
+            parts.accounts().keep(roomHolds);
             reservations.onGrowth();
         }
     }

@@ -7,7 +7,7 @@ import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
-import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RoomHolds;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -44,7 +44,7 @@ final class ClaimTable {
     private long[] freedIndexes = new long[0];
     private long[] latestInBlock = new long[0]; // the greatest of each BLOCK_NODES freedIndexes
     private @Nullable NodeClaim[] snapshot = NO_CLAIMS;
-    private RetryHolds retries = RetryHolds.NONE;
+    private RoomHolds roomHolds = RoomHolds.NONE;
 
     /** Capacity for {@code count} allocations of a demand. */
     static final class Grant {
@@ -95,14 +95,14 @@ final class ClaimTable {
         offer(ordinal);
     }
 
-    /** Sets what jobs keep for their retries, and offers the nodes on which that has changed. */
-    void keep(RetryHolds newRetries, StateView view) {
-        newRetries.ordinalsUnlike(retries, view).stream().forEach(this::offer);
-        retries = newRetries;
+    /** Sets the room that retries and stopping tasks hold, and offers the nodes on which that has changed. */
+    void keep(RoomHolds newRoomHolds, StateView view) {
+        newRoomHolds.ordinalsUnlike(roomHolds, view).stream().forEach(this::offer);
+        roomHolds = newRoomHolds;
     }
 
-    RetryHolds retries() {
-        return retries;
+    RoomHolds roomHolds() {
+        return roomHolds;
     }
 
     /** Every node counts as freed in this view. */
@@ -204,13 +204,13 @@ final class ClaimTable {
 
     /** Whether the retry holds against the waiter have changed, or its own hold may let it pass reservations now. */
     private boolean hasRetryHoldChanged(Waiter waiter, Claims failedUnder, int ordinal, StateView view) {
-        RetryHolds then = failedUnder.retries();
-        if (then.on(ordinal, view).equals(retries.on(ordinal, view))) {
+        RoomHolds then = failedUnder.roomHolds();
+        if (then.on(ordinal, view).equals(roomHolds.on(ordinal, view))) {
             return false;
         }
-        return retries.on(ordinal, view).stream().anyMatch(hold -> hold.job().equals(waiter.job))
+        return roomHolds.on(ordinal, view).stream().anyMatch(hold -> hold.job().equals(waiter.job))
                 || !then.against(waiter.job, waiter.position, ordinal, view)
-                        .equals(retries.against(waiter.job, waiter.position, ordinal, view));
+                        .equals(roomHolds.against(waiter.job, waiter.position, ordinal, view));
     }
 
     private static boolean isStill(Reservation earlier, List<Reservation> now) {

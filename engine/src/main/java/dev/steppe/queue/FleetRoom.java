@@ -3,8 +3,8 @@ package dev.steppe.queue;
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Promise;
-import dev.steppe.claim.RetryHolds;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds;
+import dev.steppe.claim.RoomHolds.Purpose;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -144,7 +144,7 @@ final class FleetRoom {
                     && parts.calendar()
                             .free(kind.ordinal, null, priority)
                             .equals(parts.calendar().free(ordinal, null, priority))
-                    && retriesOn(kind.ordinal).equals(retriesOn(ordinal))
+                    && holdsOn(kind.ordinal).equals(holdsOn(ordinal))
                     && parts.claims().hasEqualGrants(kind.ordinal, ordinal)) {
                 return kind;
             }
@@ -154,8 +154,8 @@ final class FleetRoom {
         return kind;
     }
 
-    private List<RetryHolds.OfNode> retriesOn(int ordinal) {
-        return parts.claims().retries().on(ordinal, parts.view());
+    private List<RoomHolds.OfNode> holdsOn(int ordinal) {
+        return parts.claims().roomHolds().on(ordinal, parts.view());
     }
 
     private int slotsOf(Kind kind, Demand demand, long nowMs) {
@@ -164,8 +164,8 @@ final class FleetRoom {
         if (!kind.room.covers(size.amounts())) {
             return 0;
         }
-        RetryHolds retries = parts.claims().retries();
-        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.PLACEMENT, kind.ordinal);
+        RoomHolds roomHolds = parts.claims().roomHolds();
+        List<RoomHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.PLACEMENT, kind.ordinal);
         NodeAmounts granted = NodeAmounts.NONE;
         for (int i = 0; i < holds.size(); i++) {
             granted = granted.plus(holds.get(i).amounts());
@@ -185,7 +185,7 @@ final class FleetRoom {
                 holds,
                 free.minus(granted),
                 kind.reservations,
-                retries.narrow(
+                roomHolds.narrow(
                         Promise.binding(kind.reservations, waiter.job, waiter.position),
                         waiter.job,
                         kind.ordinal,

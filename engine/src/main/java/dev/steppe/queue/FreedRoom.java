@@ -62,7 +62,7 @@ public record FreedRoom(
             JobKey job = row.job();
             if (!row.held().withLimits(NamedAmounts.NONE).isNone()
                     || (items.get(i).client() != ClientStatus.COMPLETE
-                            && RetryHoldTracker.mayLeaveGap(items.get(i), view.job(job)))) {
+                            && RoomHoldTracker.mayLeaveGap(items.get(i), view.job(job)))) {
                 return null;
             }
             sum = sum.plus(NodeAmounts.of(row.resources(), row.held()));

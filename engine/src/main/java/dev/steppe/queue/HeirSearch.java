@@ -6,7 +6,7 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.command.Heir;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;

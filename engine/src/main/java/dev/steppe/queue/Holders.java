@@ -2,7 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.model.job.JobKey;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -134,8 +134,8 @@ final class Holders implements Iterable<Candidate> {
         onSooner(ordinal);
     }
 
-    /** The retry holds on the node have changed. Each holder of the node that expects a retry has to search again. */
-    void onRetryHold(int ordinal) {
+    /** The room holds on the node have changed. Each holder of the node that they bind has to search again. */
+    void onRoomHold(int ordinal) {
         for (Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = holderOf(reservation);
             if (!parts.holdsAgainst(holder.waiter, Purpose.RESERVATION, ordinal).isEmpty()) {

@@ -5,8 +5,8 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
-import dev.steppe.claim.RetryHolds;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -50,7 +50,7 @@ record Horizon(
      * @param startMs {@link Ending#NEVER} if there is none
      * @param afterMs see {@link NodeClaim.Span}
      * @param beside the room that the holders ahead have on the node at that time
-     * @param notBeforeMs until when the last holder that it follows lets others backfill, or the start without retries
+     * @param notBeforeMs until when the last holder that it follows lets others backfill, or the start without holds
      */
     record Opening(long startMs, long afterMs, NodeAmounts beside, long notBeforeMs) {}
 
@@ -120,7 +120,7 @@ record Horizon(
     Opening opening(int ordinal, NodeAmounts need) {
         NodeOutlook outlook = outlook(ordinal);
         List<Reservation> ahead = parts.claims().aheadOf(precedence(), ordinal);
-        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.RESERVATION, ordinal);
+        List<RoomHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.RESERVATION, ordinal);
         // From the latest end backwards, as long as the need fits beside those that end later.
         NodeAmounts beside = NodeAmounts.NONE;
         Opening best = null;
@@ -144,8 +144,8 @@ record Horizon(
         return Objects.requireNonNull(best);
     }
 
-    /** When {@code need} is free beside the retries, or after them if that is sooner; 0 if there are none. */
-    private long startMsBeside(List<RetryHolds.OfNode> holds, NodeAmounts need, NodeOutlook outlook) {
+    /** When {@code need} is free beside the holds, or after them if that is sooner; 0 if there are none. */
+    private long startMsBeside(List<RoomHolds.OfNode> holds, NodeAmounts need, NodeOutlook outlook) {
         long endMs = 0;
         for (int i = 0; i < holds.size(); i++) {
             endMs = Math.max(endMs, holds.get(i).endMs());
@@ -153,10 +153,10 @@ record Horizon(
         return holds.isEmpty() ? 0 : Math.min(endMs, startMsDespite(holds, need, outlook));
     }
 
-    /** When {@code need} is free even if the retries never end. */
-    private long startMsDespite(List<RetryHolds.OfNode> holds, NodeAmounts need, NodeOutlook outlook) {
+    /** When {@code need} is free even if the holds never end. */
+    private long startMsDespite(List<RoomHolds.OfNode> holds, NodeAmounts need, NodeOutlook outlook) {
         NodeAmounts all = need;
-        for (RetryHolds.OfNode hold : holds) {
+        for (RoomHolds.OfNode hold : holds) {
             if (!Collections.disjoint(hold.amounts().staticPorts(), need.staticPorts())) {
                 return Ending.NEVER;
             }
@@ -165,9 +165,9 @@ record Horizon(
         return outlook.startMs(all, nowMs);
     }
 
-    /** Whether {@code need} fits on the node only after the retry of a job ahead has run. */
-    boolean awaitsRetry(int ordinal, NodeAmounts need) {
-        List<RetryHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.RESERVATION, ordinal);
+    /** Whether {@code need} fits on the node only after a retry ahead has run, or a stopping task has returned. */
+    boolean awaitsHold(int ordinal, NodeAmounts need) {
+        List<RoomHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.RESERVATION, ordinal);
         return !holds.isEmpty() && startMsDespite(holds, need, outlook(ordinal)) == Ending.NEVER;
     }
 
@@ -175,7 +175,7 @@ record Horizon(
     long retriesEndMs(Account account, Usage need) {
         Usage staying = Usage.NONE;
         long endMs = 0;
-        for (RetryHolds.OfAccount hold : account.holdsAgainst(waiter, Purpose.RESERVATION)) {
+        for (RoomHolds.OfAccount hold : account.holdsAgainst(waiter, Purpose.RESERVATION)) {
             staying = staying.plus(
                     account.id.partOf(hold.amounts(), hold.amounts().amounts()));
             endMs = Math.max(endMs, Math.min(Ending.SOME_TIME, hold.endMs()));

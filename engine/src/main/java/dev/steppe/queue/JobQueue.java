@@ -4,7 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.claim.Claims;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
-import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RoomHolds;
 import dev.steppe.command.Command;
 import dev.steppe.command.Heir;
 import dev.steppe.feasible.PluginChecks;
@@ -55,7 +55,7 @@ public final class JobQueue {
     private final PluginChecks checks;
     private final ExtensionWaits extensions = new ExtensionWaits();
     private final MoveHolds holds = new MoveHolds();
-    private final RetryHoldTracker retries = new RetryHoldTracker();
+    private final RoomHoldTracker roomHolds = new RoomHoldTracker();
     private final SinglePlacementCheck heirCheck = new SinglePlacementCheck();
     private final OpenHeirs openHeirs = new OpenHeirs();
     /** The waiters that the matcher has. */
@@ -107,7 +107,7 @@ public final class JobQueue {
         published = null;
         schedule = Schedule.NONE;
         holds.reset(newView);
-        retries.reset(newView);
+        roomHolds.reset(newView);
         if (newView != null) {
             readSettings(newView);
         }
@@ -163,7 +163,7 @@ public final class JobQueue {
             pastUse.onView(before, after, haveLimitsChanged);
         }
         BitSet changedHolds = holds.onView(before, after);
-        retries.onView(after, haveRulesChanged);
+        roomHolds.onView(after, haveRulesChanged);
         if (matcher == null) {
             return haveRulesChanged;
         }
@@ -380,7 +380,7 @@ public final class JobQueue {
      * {@link Schedule#renewalMs}.
      */
     public long nextDeadlineMs() {
-        return matcher == null || isEmpty() ? Long.MAX_VALUE : Math.min(matcher.nextDeadlineMs(), retries.nextEndMs());
+        return matcher == null || isEmpty() ? Long.MAX_VALUE : Math.min(matcher.nextDeadlineMs(), roomHolds.nextEndMs());
     }
 
     /** The work since the index was last built, in steps that cost about as much as a look at a node. */
@@ -396,7 +396,7 @@ public final class JobQueue {
     /** Hands out what has become free, and wakes the jobs that get it. Returns what planners must use from now on. */
     @SuppressWarnings("ReferenceEquality") // Each change of the holds makes a new object.
     public @Nullable QueueView dispatch(long nowMs) {
-        RetryHolds kept = view == null ? RetryHolds.NONE : retries.at(view, nowMs);
+        RoomHolds kept = view == null ? RoomHolds.NONE : roomHolds.at(view, nowMs);
         if (isEmpty()) {
             indexes = matcher == null ? null : indexes;
             if (isIndexing) {
@@ -424,13 +424,13 @@ public final class JobQueue {
         if (isIndexing && !indexSlice(matcher, nowMs)) {
             return published;
         }
-        matcher.onRetries(kept);
+        matcher.onRoomHolds(kept);
         matcher.onExtensions(extendingNamespaces);
         matcher.match(Math.min(lowestArrival, Math.min(extensions.lowestPriority(), holds.lowestPriority())), nowMs);
         if (published == null
                 || holds.isOwnView(published)
                 || published.view().index() != current.index()
-                || published.claims().retries() != kept
+                || published.claims().roomHolds() != kept
                 || !Objects.equals(published.claims().yieldingGang(), matcher.yieldingGang())
                 || matcher.haveClaimsChanged()) {
             schedule = pastUse == null ? matcher.schedule() : matcher.schedule().with(pastUse.snapshot());

@@ -4,7 +4,7 @@ import dev.steppe.claim.Claims;
 import dev.steppe.claim.KeptRoom;
 import dev.steppe.claim.MoveHold;
 import dev.steppe.claim.NodeAmounts;
-import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RoomHolds;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -301,15 +301,15 @@ final class MoveHolds {
     /** What planners work on while no job waits; null if nothing is held. The same object for the same view. */
     @Nullable
     @SuppressWarnings("ReferenceEquality") // Each change of the holds makes a new object.
-    QueueView viewOfTheirOwn(RetryHolds retries) {
+    QueueView viewOfTheirOwn(RoomHolds roomHolds) {
         StateView current = view;
-        if (current == null || (held.isEmpty() && retries.isEmpty())) {
+        if (current == null || (held.isEmpty() && roomHolds.isEmpty())) {
             ownView = null;
         } else if (ownView == null
                 || ownView.view().index() != current.index()
-                || ownView.claims().retries() != retries) {
+                || ownView.claims().roomHolds() != roomHolds) {
             ownView = new QueueView(
-                    current, Claims.none(current.index()).beside(byOrdinal).beside(retries));
+                    current, Claims.none(current.index()).beside(byOrdinal).beside(roomHolds));
         }
         return ownView;
     }

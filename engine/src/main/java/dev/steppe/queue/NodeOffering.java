@@ -6,8 +6,8 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.Promise;
 import dev.steppe.claim.QueuePosition;
-import dev.steppe.claim.RetryHolds;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Shortfall;
@@ -49,7 +49,7 @@ final class NodeOffering implements Supply {
         this.nowMs = nowMs;
         view = parts.view();
         reservations = parts.claims().reservationsOn(ordinal);
-        isKept = !parts.claims().retries().on(ordinal, view).isEmpty();
+        isKept = !parts.claims().roomHolds().on(ordinal, view).isEmpty();
         free = parts.calendar().free(ordinal);
         uncounted = new ArrayList<>(parts.claims().grantsOn(ordinal));
     }
@@ -125,7 +125,7 @@ final class NodeOffering implements Supply {
     private NodeAmounts spareAtMost(
             ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
         if (isKept && least.runMs() != 0 && !replacesHere(reclaim) && !isHeld()) {
-            NodeAmounts kept = parts.claims().retries().against(null, position, ordinal, view);
+            NodeAmounts kept = parts.claims().roomHolds().against(null, position, ordinal, view);
             return kept.equals(NodeAmounts.NONE) ? NodeAmounts.ALL : free.minus(kept);
         }
         long bits = reservations.isEmpty() || least.runMs() == 0 || replacesHere(reclaim) || isHeld()
@@ -153,7 +153,7 @@ final class NodeOffering implements Supply {
         return parts.calendar().isHeld(ordinal);
     }
 
-    /** What the reservations of the node and the holds of retries leave to the demand. */
+    /** What the reservations and the holds of the node leave to the demand. */
     private NodeAmounts spare(Demand demand) {
         long runMs = demand.shape.need().runMs();
         if ((reservations.isEmpty() && !isKept) || runMs == 0) {
@@ -169,13 +169,13 @@ final class NodeOffering implements Supply {
                     .minus(calendar.free(ordinal))
                     .withoutPorts(); // The room of the demand tells whether it may take those that moves hold.
         }
-        RetryHolds retries = parts.claims().retries();
+        RoomHolds roomHolds = parts.claims().roomHolds();
         Predicate<Precedence> binds =
-                retries.narrow(Promise.binding(reservations, waiter.job, waiter.position), waiter.job, ordinal, view);
+                roomHolds.narrow(Promise.binding(reservations, waiter.job, waiter.position), waiter.job, ordinal, view);
         // An update that does not grow ignores holds on its node. Only the planner knows if it grows.
         NodeAmounts kept = replacesHere(demand.lane.reclaim())
                 ? NodeAmounts.NONE
-                : retries.against(waiter.job, waiter.position, ordinal, view);
+                : roomHolds.against(waiter.job, waiter.position, ordinal, view);
         if (kept.equals(NodeAmounts.NONE)) {
             return NodeClaim.spare(usable, reservations, binds, Ending.after(nowMs, runMs));
         }

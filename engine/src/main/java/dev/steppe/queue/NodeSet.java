@@ -95,7 +95,7 @@ final class NodeSet implements Supply {
         }
         if (parts.claims().reservationsOn(ordinal).isEmpty()
                 && parts.claims().grantsOn(ordinal).isEmpty()
-                && parts.claims().retries().on(ordinal, parts.view()).isEmpty()) {
+                && parts.claims().roomHolds().on(ordinal, parts.view()).isEmpty()) {
             unclaimedRooms.removeIf(room::covers);
             unclaimedRooms.add(room);
         }

@@ -57,7 +57,7 @@ final class QueueEntry {
                 firstEvalId);
         bySize = order.positionOf(byAge, job, 0);
         byAgeFromMs =
-                blocked != null && RetryHoldTracker.resumes(blocked, view) ? sinceMs : sinceMs + order.smallFirstMs();
+                blocked != null && RoomHoldTracker.resumes(blocked, view) ? sinceMs : sinceMs + order.smallFirstMs();
     }
 
     /** The newest blocked evaluation of the job; an older one is about to be canceled. */

@@ -1,7 +1,7 @@
 package dev.steppe.queue;
 
-import dev.steppe.claim.RetryHolds;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.state.StateView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +21,10 @@ record QueueParts(
         return calendar.view();
     }
 
-    /** What other jobs keep of the node for their retries, as far as it binds the waiter. */
-    List<RetryHolds.OfNode> holdsAgainst(Waiter waiter, Purpose purpose, int ordinal) {
-        return RetryHolds.bind(waiter.row.type())
-                ? claims.retries().binding(waiter.job, waiter.position, purpose, ordinal, view())
+    /** The holds of retries and stopping tasks on the node that bind the waiter. */
+    List<RoomHolds.OfNode> holdsAgainst(Waiter waiter, Purpose purpose, int ordinal) {
+        return RoomHolds.bind(waiter.row.type())
+                ? claims.roomHolds().binding(waiter.job, waiter.position, purpose, ordinal, view())
                 : List.of();
     }
 }

@@ -211,10 +211,10 @@ final class ReservationTracker {
         onGrowth();
     }
 
-    /** The retry holds on the node have changed. */
-    void onRetryHold(int ordinal) {
+    /** The room holds on the node have changed. */
+    void onRoomHold(int ordinal) {
         if (!holders.isEmpty()) {
-            holders.onRetryHold(ordinal);
+            holders.onRoomHold(ordinal);
         }
     }
 

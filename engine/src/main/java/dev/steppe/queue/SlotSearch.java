@@ -2,7 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.NodeClaim.Reservation;
-import dev.steppe.claim.RetryHolds.Purpose;
+import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -189,7 +189,7 @@ final class SlotSearch {
         long lostIndex = opening.startMs() < Ending.SOME_TIME
                 ? LostNodes.NEVER_LOST
                 : horizon.previous().times().lost().indexOf(ordinal, parts.view());
-        boolean follows = opening.afterMs() != 0 || horizon.awaitsRetry(ordinal, need);
+        boolean follows = opening.afterMs() != 0 || horizon.awaitsHold(ordinal, need);
         return new Offer(ordinal, number, opening.startMs(), follows, lostIndex, isOwn, lack);
     }
 

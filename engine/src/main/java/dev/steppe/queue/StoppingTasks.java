@@ -3,7 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.claim.LostHandlers;
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.QueuePosition;
-import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RoomHolds;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks that were stopped, and whose handlers have not returned ({@code engine/docs/embed/tasks.md#threads}). Owned
- * by {@link RetryHoldTracker}, which publishes their holds.
+ * by {@link RoomHoldTracker}, which publishes their holds.
  *
  * <p>The state frees the processors, memory, disk and named amounts of an allocation with its stop. But nothing can
  * kill a handler, so work that was placed in that room might never start. Each such task therefore holds its room
@@ -95,18 +95,18 @@ final class StoppingTasks {
     }
 
     /** Adds the hold of each task to the list of its node. */
-    void addHolds(Map<String, List<RetryHolds.OfNode>> byNodeId, long nowMs) {
+    void addHolds(Map<String, List<RoomHolds.OfNode>> byNodeId, long nowMs) {
         hasChanged = false;
         nextChangeMs = Long.MAX_VALUE;
         lostByNodeId.forEach((nodeId, amounts) -> byNodeId.computeIfAbsent(nodeId, _ -> new ArrayList<>(1))
-                .add(new RetryHolds.OfNode(LOST, FIRST, amounts, Ending.SOME_TIME)));
+                .add(new RoomHolds.OfNode(LOST, FIRST, amounts, Ending.SOME_TIME)));
         for (StoppingTask task : tasks.values()) {
             long lateMs = task.stoppedMs + StartOrder.HANDLER_WAIT_MS;
             nextChangeMs = nowMs < lateMs ? Math.min(nextChangeMs, lateMs) : nextChangeMs;
             long endMs = nowMs < lateMs ? task.stoppedMs : Ending.SOME_TIME;
             if (task.holdsAtOnce || nowMs >= lateMs) {
                 byNodeId.computeIfAbsent(task.nodeId, _ -> new ArrayList<>(1))
-                        .add(new RetryHolds.OfNode(task.job, FIRST, task.amounts, endMs));
+                        .add(new RoomHolds.OfNode(task.job, FIRST, task.amounts, endMs));
             }
         }
     }

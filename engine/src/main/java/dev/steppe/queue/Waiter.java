@@ -75,7 +75,7 @@ final class Waiter {
         position = byAge;
         Blockage.Since since = row.blockage().since();
         sinceMs = since.evalId() == 0 ? nowMs : since.logTimeMs();
-        resumes = RetryHoldTracker.resumes(row, view);
+        resumes = RoomHoldTracker.resumes(row, view);
         JobVersion version = resumes ? view.job(job) : null;
         isStalled = version != null && version.spec().isGang();
     }

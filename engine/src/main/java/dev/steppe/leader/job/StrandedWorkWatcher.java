@@ -2,7 +2,7 @@ package dev.steppe.leader.job;
 
 import dev.steppe.claim.LostHandlers;
 import dev.steppe.claim.NodeAmounts;
-import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RoomHolds;
 import dev.steppe.command.Command;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.model.job.JobKey;
@@ -132,7 +132,7 @@ public final class StrandedWorkWatcher {
     private static boolean mayMove(Allocation row, List<Allocation> late, StateView view) {
         JobVersion job = view.job(row.slot().job());
         return job != null
-                && RetryHolds.bind(job.spec().type())
+                && RoomHolds.bind(job.spec().type())
                 && !row.history().transition().migrate()
                 && late.stream().noneMatch(task -> task.slot().equals(row.slot()));
     }

@@ -4,7 +4,7 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.claim.QuotaClaim;
-import dev.steppe.claim.RetryHolds;
+import dev.steppe.claim.RoomHolds;
 import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -34,7 +34,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the {@link RetryHolds} from the stored allocations and evaluations, so that a new leader has the same. It
+ * Derives the {@link RoomHolds} from the stored allocations and evaluations, so that a new leader has the same. It
  * follows every view, whether or not jobs wait: the view that frees room also holds it. Owned by {@link JobQueue}.
  *
  * <p>An allocation leaves a <em>gap</em> if it has failed with an attempt left, or is a member that its gang has lost
@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
  * nothing.
  *
  * <p>A task with a handler keeps its room only while it rejoins the queue: after a loss, or after a failure that is
- * retried without delay, until its evaluation has placed it or is blocked.
+ * retried without delay, until its evaluation has placed it or is blocked. {@link StoppingTasks} adds the holds of tasks whose handlers have not returned.
  */
-final class RetryHoldTracker {
+final class RoomHoldTracker {
     /** Outlasts the usual delays and the reboot of a node. A longer wait is left to reservations, which backfill. */
     static final long HOLD_MAX_MS = 600_000;
 
@@ -61,7 +61,7 @@ final class RetryHoldTracker {
 
     private final Map<JobKey, JobGaps> jobs = new LinkedHashMap<>();
     private final StoppingTasks stopping = new StoppingTasks();
-    private RetryHolds holds = RetryHolds.NONE;
+    private RoomHolds holds = RoomHolds.NONE;
     private boolean hasChanged;
     private long nextEndMs = Long.MAX_VALUE;
 
@@ -85,8 +85,8 @@ final class RetryHoldTracker {
 
     private static final class JobGaps {
         private final Map<AllocationId, Gap> gaps = new TreeMap<>();
-        private Map<String, RetryHolds.OfNode> ofNodes = Map.of(); // its order has no effect
-        private List<RetryHolds.OfAccount> ofAccounts = List.of();
+        private Map<String, RoomHolds.OfNode> ofNodes = Map.of(); // its order has no effect
+        private List<RoomHolds.OfAccount> ofAccounts = List.of();
         private long firstEndMs;
         private boolean isOutdated;
     }
@@ -140,7 +140,7 @@ final class RetryHoldTracker {
     void reset(@Nullable StateView view) {
         jobs.clear();
         stopping.reset(view);
-        holds = RetryHolds.NONE;
+        holds = RoomHolds.NONE;
         hasChanged = false;
         nextEndMs = Long.MAX_VALUE;
         if (view == null) {
@@ -270,7 +270,7 @@ final class RetryHoldTracker {
     }
 
     /** The holds in the last view at log time {@code nowMs}; the same object until they may have changed. */
-    RetryHolds at(StateView view, long nowMs) {
+    RoomHolds at(StateView view, long nowMs) {
         boolean isDifferent = stopping.isOutdated(nowMs);
         if (!isDifferent && !hasChanged && nowMs < nextEndMs) {
             return holds;
@@ -304,8 +304,8 @@ final class RetryHoldTracker {
         job.isOutdated = false;
         job.firstEndMs =
                 job.gaps.values().stream().mapToLong(Gap::untilMs).min().orElse(Long.MAX_VALUE);
-        Map<String, RetryHolds.OfNode> nodesBefore = job.ofNodes;
-        List<RetryHolds.OfAccount> accountsBefore = job.ofAccounts;
+        Map<String, RoomHolds.OfNode> nodesBefore = job.ofNodes;
+        List<RoomHolds.OfAccount> accountsBefore = job.ofAccounts;
         job.ofNodes = Map.of();
         job.ofAccounts = List.of();
         if (version != null && !job.gaps.isEmpty()) {
@@ -337,19 +337,19 @@ final class RetryHoldTracker {
         Usage usage = Usage.NONE;
         NamedAmounts limits = NamedAmounts.NONE;
         for (Gap gap : kept) {
-            RetryHolds.OfNode before = job.ofNodes.get(gap.nodeId);
+            RoomHolds.OfNode before = job.ofNodes.get(gap.nodeId);
             NodeAmounts sum = before == null ? gap.amounts : gap.amounts.plus(before.amounts());
-            job.ofNodes.put(gap.nodeId, new RetryHolds.OfNode(version.key(), position, sum, endMs));
+            job.ofNodes.put(gap.nodeId, new RoomHolds.OfNode(version.key(), position, sum, endMs));
             usage = usage.plus(gap.usage);
             limits = limits.plus(gap.limits);
         }
         job.ofAccounts = new ArrayList<>(0);
         String quota = view.quotaOf(version.key().namespace());
         if (quota != null && !kept.isEmpty()) {
-            job.ofAccounts.add(new RetryHolds.OfAccount(version.key(), position, quota, usage, endMs));
+            job.ofAccounts.add(new RoomHolds.OfAccount(version.key(), position, quota, usage, endMs));
         }
         if (!limits.isEmpty()) {
-            job.ofAccounts.add(new RetryHolds.OfAccount(
+            job.ofAccounts.add(new RoomHolds.OfAccount(
                     version.key(), position, QuotaClaim.LIMITS, Usage.NONE.with(limits), endMs));
         }
     }
@@ -378,15 +378,15 @@ final class RetryHoldTracker {
         return next;
     }
 
-    private RetryHolds joined(long nowMs) {
-        Map<String, List<RetryHolds.OfNode>> byNodeId = new HashMap<>(); // its order has no effect
-        List<RetryHolds.OfAccount> ofAccounts = new ArrayList<>();
+    private RoomHolds joined(long nowMs) {
+        Map<String, List<RoomHolds.OfNode>> byNodeId = new HashMap<>(); // its order has no effect
+        List<RoomHolds.OfAccount> ofAccounts = new ArrayList<>();
         for (JobGaps job : jobs.values()) {
             job.ofNodes.forEach((nodeId, hold) ->
                     byNodeId.computeIfAbsent(nodeId, _ -> new ArrayList<>(1)).add(hold));
             ofAccounts.addAll(job.ofAccounts);
         }
         stopping.addHolds(byNodeId, nowMs);
-        return byNodeId.isEmpty() ? RetryHolds.NONE : new RetryHolds(byNodeId, ofAccounts);
+        return byNodeId.isEmpty() ? RoomHolds.NONE : new RoomHolds(byNodeId, ofAccounts);
     }
 }

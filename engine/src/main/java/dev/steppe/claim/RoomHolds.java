@@ -12,19 +12,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The room that jobs keep on nodes and in accounts until their failed or lost allocations are replaced
- * ({@code engine/docs/jobs/queue.md#retries}). Immutable.
+ * The room that the state has freed, but that the job which had it still keeps. Immutable. There are two causes:
+ *
+ * <ul>
+ *   <li>A job keeps room on nodes and in accounts until its failed or lost allocations are replaced
+ *       ({@code engine/docs/jobs/queue.md#retries}). The hold has the job's position in the queue.
+ *   <li>A task that was stopped or lost keeps its room on the node until its handler has returned
+ *       ({@code engine/docs/embed/tasks.md#threads}). The hold's position is ahead of every job.
+ * </ul>
  *
  * <p>A hold binds the jobs behind its position, whatever the shares say. In return, their claims do not bind the holder
- * where it keeps room, or both would wait for each other. A reservation behind a hold plans as if the retry were
- * running already. So does a reservation at the same position, which jobs of one log entry may have: its job may take
+ * where it keeps room, or both would wait for each other. A reservation behind a hold plans as if the room were
+ * in use. So does a reservation at the same position, which jobs of one log entry may have: its job may take
  * the room, but cannot keep the retry from it.
  *
- * <p>A task whose handler is still stopping has a hold too, whose position is ahead of every job.
+ * <p>The room that moves hold is in {@link MoveHold}.
  */
-public final class RetryHolds {
+public final class RoomHolds {
     /** No job keeps room. */
-    public static final RetryHolds NONE = new RetryHolds(Map.of(), List.of());
+    public static final RoomHolds NONE = new RoomHolds(Map.of(), List.of());
 
     private final Map<String, List<OfNode>> byNodeId; // its order has no effect
     private final List<OfAccount> ofAccounts;
@@ -44,7 +50,7 @@ public final class RetryHolds {
     /**
      * What a job keeps of one node.
      *
-     * @param endMs the log time by which the retry will have given the room back, in the terms of
+     * @param endMs the log time by which the retry or the stopping task will have given the room back, in the terms of
      *     {@link NodeClaim.Span}
      */
     public record OfNode(JobKey job, QueuePosition position, NodeAmounts amounts, long endMs) {
@@ -61,7 +67,7 @@ public final class RetryHolds {
     }
 
     /** Creates the holds; neither argument may be written any more. */
-    public RetryHolds(Map<String, List<OfNode>> byNodeId, List<OfAccount> ofAccounts) {
+    public RoomHolds(Map<String, List<OfNode>> byNodeId, List<OfAccount> ofAccounts) {
         this.byNodeId = byNodeId;
         this.ofAccounts = ofAccounts;
     }
@@ -88,14 +94,14 @@ public final class RetryHolds {
     }
 
     /** The ordinals of the nodes on which {@code other} has other holds. A new set. */
-    public BitSet ordinalsUnlike(RetryHolds other, StateView view) {
+    public BitSet ordinalsUnlike(RoomHolds other, StateView view) {
         BitSet ordinals = new BitSet();
         addUnlike(other, view, ordinals);
         other.addUnlike(this, view, ordinals);
         return ordinals;
     }
 
-    private void addUnlike(RetryHolds other, StateView view, BitSet ordinals) {
+    private void addUnlike(RoomHolds other, StateView view, BitSet ordinals) {
         byNodeId.forEach((nodeId, holds) -> {
             NodeRow node = holds.equals(other.byNodeId.get(nodeId)) ? null : view.node(nodeId);
             if (node != null) {
