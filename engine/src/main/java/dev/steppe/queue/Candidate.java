@@ -20,7 +20,7 @@ final class Candidate {
     final Competitors.Line line;
     /** Log time from which it holds against later jobs; Long.MAX_VALUE = never. */
     final long dueMs;
-    /** Log time from which it {@link #isOldGang}; Long.MAX_VALUE = never. */
+    /** Log time from which it {@link #isLongWaitingGang}; Long.MAX_VALUE = never. */
     private final long longWaitMs;
 
     boolean isDue;
@@ -29,7 +29,7 @@ final class Candidate {
      * since such a job may come while {@linkplain ReservationPlanner#NODE_WAIT_MS a node is away}, when the gang would
      * find no slots.
      */
-    boolean isOldGang;
+    boolean isLongWaitingGang;
     /** Whether it is in the order of the pass. Its booking may be empty. */
     boolean isHolder;
     /** Whether nothing could come free for it at its last search. */
@@ -66,14 +66,14 @@ final class Candidate {
         return waiter.job.namespace();
     }
 
-    /** The log time at which it next becomes an old gang, or due; Long.MAX_VALUE = never. */
+    /** The log time at which it next becomes a long-waiting gang, or due; Long.MAX_VALUE = never. */
     long nextStageMs() {
-        return isDue ? Long.MAX_VALUE : isOldGang ? dueMs : Math.min(dueMs, longWaitMs);
+        return isDue ? Long.MAX_VALUE : isLongWaitingGang ? dueMs : Math.min(dueMs, longWaitMs);
     }
 
     /** Whether it may hold against a job by its wait or its priority. */
     boolean outranks(int lowestPriority) {
-        return isDue || isOldGang || waiter.position.priority() > lowestPriority;
+        return isDue || isLongWaitingGang || waiter.position.priority() > lowestPriority;
     }
 
     /** Whether its booking has nodes or accounts. */

@@ -37,7 +37,7 @@ final class Competitors {
         final List<Account> accounts;
         final TreeSet<Candidate> all = new TreeSet<>(Candidate.BY_POSITION);
         final TreeSet<Candidate> due = new TreeSet<>(Candidate.BY_POSITION);
-        final TreeSet<Candidate> oldGangs = new TreeSet<>(Candidate.BY_POSITION);
+        final TreeSet<Candidate> longWaitingGangs = new TreeSet<>(Candidate.BY_POSITION);
         private final List<Object> key;
         private int waiterCount;
 
@@ -49,8 +49,8 @@ final class Competitors {
         /** Returns whether the candidate may get to reserve: if the one before it does not, it will not either. */
         boolean add(Candidate candidate) {
             all.add(candidate);
-            oldGangs.remove(candidate);
-            TreeSet<Candidate> peers = candidate.isDue ? due : candidate.isOldGang ? oldGangs : all;
+            longWaitingGangs.remove(candidate);
+            TreeSet<Candidate> peers = candidate.isDue ? due : candidate.isLongWaitingGang ? longWaitingGangs : all;
             peers.add(candidate);
             Candidate before = peers.lower(candidate);
             return before == null || before.isHolder;
@@ -59,7 +59,7 @@ final class Competitors {
         void remove(Candidate candidate) {
             all.remove(candidate);
             due.remove(candidate);
-            oldGangs.remove(candidate);
+            longWaitingGangs.remove(candidate);
         }
     }
 

@@ -314,7 +314,7 @@ final class ReservationTracker {
     private void advance(Candidate candidate, long nowMs) {
         if (candidate.nextStageMs() <= nowMs) {
             candidate.isDue = candidate.dueMs <= nowMs;
-            candidate.isOldGang = !candidate.isDue;
+            candidate.isLongWaitingGang = !candidate.isDue;
             contenders.admit(candidate);
             if (candidate.isDue
                     && candidate.isHolder
