@@ -49,7 +49,10 @@ final class RecordedScenes {
      */
     record Scene(String name, int level, List<Entry> log, Map<String, Integer> end) {}
 
-    /** Arguments: the file to write, then the files that {@link SceneTap} wrote. The release must run this. */
+    /**
+     * Arguments: the file to write, then the files that {@link SceneTap} or this method wrote. For a closed level, the
+     * release must run this.
+     */
     public static void main(String[] arguments) throws IOException, OperatingFault {
         List<Scene> tapped = new ArrayList<>();
         for (int i = 1; i < arguments.length; i++) {

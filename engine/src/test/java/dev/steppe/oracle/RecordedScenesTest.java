@@ -14,13 +14,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The logs that the tests of 1.1.0 applied give the outcomes, hashes, records and snapshots that they gave there. A
- * failure names the test of that release which made the log.
+ * failure names the test of that release which made the log. A smaller selection of logs pins level 5
+ * ({@code engine/docs/internals/apply-levels.md#the-fixture-of-the-open-level}).
  */
 final class RecordedScenesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void appliesEveryCommandAsTheReleaseDid(boolean takesShortcuts) throws IOException, OperatingFault {
-        for (Scene recorded : scenes()) {
+        assertReplaysAsRecorded("level-4.scenes.gz", takesShortcuts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void appliesEveryRuleOfLevel5AsRecorded(boolean takesShortcuts) throws IOException, OperatingFault {
+        assertReplaysAsRecorded("level-5.scenes.gz", takesShortcuts);
+    }
+
+    private static void assertReplaysAsRecorded(String fixture, boolean takesShortcuts)
+            throws IOException, OperatingFault {
+        for (Scene recorded : scenes(fixture)) {
             Scene replayed = RecordedScenes.replayed(recorded, takesShortcuts);
             String scene = recorded.name() + ", from level " + recorded.level();
             for (int i = 0; i < recorded.log().size(); i++) {
@@ -35,9 +47,9 @@ final class RecordedScenesTest {
         }
     }
 
-    private static List<Scene> scenes() throws IOException {
-        try (InputStream file = RecordedScenesTest.class.getResourceAsStream("level-4.scenes.gz")) {
-            assertNotNull(file);
+    private static List<Scene> scenes(String fixture) throws IOException {
+        try (InputStream file = RecordedScenesTest.class.getResourceAsStream(fixture)) {
+            assertNotNull(file, fixture);
             return RecordedScenes.read(file);
         }
     }
