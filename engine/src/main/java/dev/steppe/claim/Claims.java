@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claims of waiting jobs, retries, stopping tasks and queued moves on the nodes and quotas in one view, from which planners keep
- * other jobs ({@code engine/docs/internals/queue.md#claims}). Immutable; the leader publishes it with that view.
+ * The claims of waiting jobs, retries, stopping tasks and queued moves on the nodes and quotas in one view, from which
+ * planners keep other jobs ({@code engine/docs/internals/queue.md#claims}). Immutable; the leader publishes it with
+ * that view.
  *
  * <p>A claim holds amounts of a node (CPU, memory, disk, cores, devices, static ports) and of a quota; the rest is open
  * to all. An allocation passes its part of a quota on to its replacement, except that lost batch work yields to claims.
@@ -173,8 +174,8 @@ public final class Claims {
             return kept;
         }
         Predicate<Precedence> binds = roomHolds.narrow(Promise.binding(quotaClaims, job, position), job, quota);
-        return kept.plus(
-                QuotaClaim.against(binds, endMs(runMs), quota, quotaClaims, roomHolds.binding(job, position, Purpose.PLACEMENT, quota)));
+        return kept.plus(QuotaClaim.against(
+                binds, endMs(runMs), quota, quotaClaims, roomHolds.binding(job, position, Purpose.PLACEMENT, quota)));
     }
 
     /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the region's limits. */

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A hold binds the jobs behind its position, whatever the shares say. In return, their claims do not bind the holder
- * where it keeps room, or both would wait for each other. A reservation behind a hold plans as if the room were
- * in use. So does a reservation at the same position, which jobs of one log entry may have: its job may take
- * the room, but cannot keep the retry from it.
+ * where it keeps room, or both would wait for each other. A reservation behind a hold plans as if the room were in use.
+ * So does a reservation at the same position, which jobs of one log entry may have: its job may take the room, but
+ * cannot keep the retry from it.
  *
  * <p>The room that moves hold is in {@link MoveHold}.
  */
@@ -126,7 +126,9 @@ public final class RoomHolds {
         List<OfNode> holds = on(ordinal, view);
         return holds.isEmpty()
                 ? holds
-                : holds.stream().filter(hold -> hold.binds(job, position, purpose)).toList();
+                : holds.stream()
+                        .filter(hold -> hold.binds(job, position, purpose))
+                        .toList();
     }
 
     /** The holds on a quota, or on the limits, that bind a job at {@code position}. */

@@ -160,7 +160,8 @@ final class HeirSearch implements Supply {
                 && check.plainAmountOf(job.spec(), node, view) != null
                 && parts.holdsAgainst(waiter, Purpose.PLACEMENT, node.ordinal()).isEmpty()
                 && wanted.stream()
-                        .allMatch(account -> account.holdsAgainst(waiter, Purpose.PLACEMENT).isEmpty())
+                        .allMatch(account ->
+                                account.holdsAgainst(waiter, Purpose.PLACEMENT).isEmpty())
                 && !isReservedAgainst(waiter.job, waiter.position);
     }
 

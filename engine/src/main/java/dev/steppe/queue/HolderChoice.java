@@ -153,7 +153,8 @@ final class HolderChoice {
 
     private void advance(Candidate candidate, boolean isOnlyDue) {
         Candidate next = (isOnlyDue ? candidate.line.due : candidate.line.all).higher(candidate);
-        Candidate gang = isOnlyDue && nodeHolderCount < HOLDERS ? candidate.line.longWaitingGangs.higher(candidate) : null;
+        Candidate gang =
+                isOnlyDue && nodeHolderCount < HOLDERS ? candidate.line.longWaitingGangs.higher(candidate) : null;
         if (gang != null && (next == null || Candidate.BY_POSITION.compare(gang, next) < 0)) {
             next = gang;
         }

@@ -380,7 +380,9 @@ public final class JobQueue {
      * {@link Schedule#renewalMs}.
      */
     public long nextDeadlineMs() {
-        return matcher == null || isEmpty() ? Long.MAX_VALUE : Math.min(matcher.nextDeadlineMs(), roomHolds.nextEndMs());
+        return matcher == null || isEmpty()
+                ? Long.MAX_VALUE
+                : Math.min(matcher.nextDeadlineMs(), roomHolds.nextEndMs());
     }
 
     /** The work since the index was last built, in steps that cost about as much as a look at a node. */

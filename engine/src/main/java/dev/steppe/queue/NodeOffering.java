@@ -181,7 +181,11 @@ final class NodeOffering implements Supply {
         }
         NodeAmounts left = usable.minus(kept);
         return left.min(NodeClaim.spareBeside(
-                parts.holdsAgainst(waiter, Purpose.PLACEMENT, ordinal), left, reservations, binds, Ending.after(nowMs, runMs)));
+                parts.holdsAgainst(waiter, Purpose.PLACEMENT, ordinal),
+                left,
+                reservations,
+                binds,
+                Ending.after(nowMs, runMs)));
     }
 
     @Override

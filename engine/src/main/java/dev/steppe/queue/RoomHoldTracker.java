@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * nothing.
  *
  * <p>A task with a handler keeps its room only while it rejoins the queue: after a loss, or after a failure that is
- * retried without delay, until its evaluation has placed it or is blocked. {@link StoppingTasks} adds the holds of tasks whose handlers have not returned.
+ * retried without delay, until its evaluation has placed it or is blocked. {@link StoppingTasks} adds the holds of
+ * tasks whose handlers have not returned.
  */
 final class RoomHoldTracker {
     /** Outlasts the usual delays and the reboot of a node. A longer wait is left to reservations, which backfill. */

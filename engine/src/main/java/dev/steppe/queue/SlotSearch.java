@@ -212,7 +212,8 @@ final class SlotSearch {
     private boolean isHeldByOthers(int ordinal, List<Reservation> ahead) {
         int ownCount = horizon.previous().held(ordinal) != null ? 1 : 0;
         return parts.calendar().isHeld(ordinal)
-                || !parts.holdsAgainst(demand.waiter, Purpose.RESERVATION, ordinal).isEmpty()
+                || !parts.holdsAgainst(demand.waiter, Purpose.RESERVATION, ordinal)
+                        .isEmpty()
                 || parts.claims().reservationsOn(ordinal).size() > ahead.size() + ownCount;
     }
 
