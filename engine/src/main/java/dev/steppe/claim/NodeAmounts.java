@@ -55,10 +55,13 @@ public record NodeAmounts(
     /** What one allocation of the group needs, without the CPU of reserved cores: see {@link #on}. */
     public static NodeAmounts of(TaskGroup group) {
         Usage usage = Usage.of(group);
-        List<Integer> staticPorts = group.needs().network().ports().stream()
-                .filter(port -> port.isStatic() && !port.ignoreCollision())
-                .map(NetworkAsk.Port::staticPort)
-                .toList();
+        List<NetworkAsk.Port> ports = group.needs().network().ports();
+        List<Integer> staticPorts = ports.isEmpty()
+                ? List.of()
+                : ports.stream()
+                        .filter(port -> port.isStatic() && !port.ignoreCollision())
+                        .map(NetworkAsk.Port::staticPort)
+                        .toList();
         return new NodeAmounts(
                 usage.cpuMhz(),
                 usage.memoryMb(),

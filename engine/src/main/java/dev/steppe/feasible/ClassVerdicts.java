@@ -35,7 +35,10 @@ public final class ClassVerdicts {
             seen.or(group.survey().seenByJob());
             seen.or(group.survey().seenByGroup());
         }
-        int[] listed = seen.stream().limit(CLASSES_MAX).toArray();
+        int[] listed = new int[Math.min(seen.cardinality(), CLASSES_MAX)];
+        for (int i = 0; i < listed.length; i++) {
+            listed[i] = seen.nextSetBit(i == 0 ? 0 : listed[i - 1] + 1);
+        }
         ClassVerdicts verdicts = new ClassVerdicts();
         for (GroupFeasibility group : groups) {
             FleetFeasibility fleet = group.survey();

@@ -7,8 +7,11 @@ import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Derives from a plan draft which changes may unblock the groups that found no node; see
@@ -26,16 +29,18 @@ final class BlockedReasons {
         if (failed.isEmpty()) {
             return Blockage.NONE;
         }
-        List<GroupFeasibility> groups =
-                failed.values().stream().map(GroupContext::feasibility).toList();
+        List<GroupFeasibility> groups = new ArrayList<>(failed.size());
+        SortedSet<String> missing = new TreeSet<>();
+        boolean escapes = false;
+        for (GroupContext context : failed.values()) {
+            groups.add(context.feasibility());
+            missing.addAll(context.feasibility().missing());
+            escapes |= context.feasibility().escapes();
+        }
         return new Blockage(
                 ClassVerdicts.of(groups, view::className),
-                groups.stream().anyMatch(GroupFeasibility::escapes),
-                groups.stream()
-                        .flatMap(group -> group.missing().stream())
-                        .distinct()
-                        .sorted()
-                        .toList(),
+                escapes,
+                List.copyOf(missing),
                 draft.needsLessThanRequested() ? Resources.NONE : least(failed));
     }
 

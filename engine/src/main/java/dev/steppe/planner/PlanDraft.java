@@ -622,12 +622,17 @@ final class PlanDraft {
 
     /** The groups that found no node, by name. */
     List<GroupFailure> failures() {
-        return tallies.isEmpty()
-                ? List.of()
-                : tallies.values().stream()
-                        .map(GroupTally::report)
-                        .filter(Objects::nonNull)
-                        .toList();
+        if (tallies.isEmpty()) {
+            return List.of();
+        }
+        List<GroupFailure> failures = new ArrayList<>(tallies.size());
+        for (GroupTally tally : tallies.values()) {
+            GroupFailure failure = tally.report();
+            if (failure != null) {
+                failures.add(failure);
+            }
+        }
+        return List.copyOf(failures);
     }
 
     /** The placement terms of the groups that found no node. */

@@ -133,21 +133,27 @@ public record Shortfall(
             @Nullable PlanPlacements placed,
             List<GroupFailure> failures,
             StateView view) {
-        boolean lacksQuota = failures.stream().anyMatch(failure -> failure.quotaShortage() != null);
+        boolean lacksQuota = false;
+        for (GroupFailure failure : failures) {
+            lacksQuota |= failure.quotaShortage() != null;
+        }
         Map<List<Object>, Group> groups = new LinkedHashMap<>();
         if (job != null && job.spec().type().isOnEveryNode()) {
             // The reconciler has left out the allocations of full nodes, whether they are new or replacements.
             failures.forEach(failure -> add(groups, job, failure.group(), Math.max(1, failure.unplacedCount())));
             return new Shortfall(List.copyOf(groups.values()), true, lacksQuota);
         }
-        wanted.forEach(placement -> add(groups, placement.version(), placement.group(), placement.count()));
+        boolean replaces = false;
+        for (Placement placement : wanted) {
+            add(groups, placement.version(), placement.group(), placement.count());
+            replaces = replaces || freesAnything(placement.stop(), view);
+        }
         for (int row = 0; placed != null && row < placed.count(); row++) {
             PlanPlacements.Kind kind = placed.kind(row);
             groups.computeIfPresent(
                     List.of(kind.origin().jobVersion(), kind.group()),
                     (key, left) -> left.count == 1 ? null : new Group(left.version, left.group, left.count - 1));
         }
-        boolean replaces = wanted.stream().anyMatch(placement -> freesAnything(placement.stop(), view));
         List<Group> left = List.copyOf(groups.values());
         return new Shortfall(left, replaces, lacksQuota, List.of(), left.size() == 1 && isTail(left.get(0), wanted));
     }

@@ -9,7 +9,13 @@ import java.util.List;
 /** A waiter that may reserve, its booking, and the changes that the next {@link SchedulePass} has to see. */
 final class Candidate {
     /** The order of the queue, without regard to shares. */
-    static final Comparator<Candidate> BY_POSITION = Comparator.comparing(candidate -> candidate.waiter, Waiter.ORDER);
+    static final Comparator<Candidate> BY_POSITION =
+            (first, second) -> Waiter.ORDER.compare(first.waiter, second.waiter);
+
+    static final Comparator<Candidate> BY_NEXT_STAGE = (first, second) -> {
+        int byStage = Long.compare(first.nextStageMs(), second.nextStageMs());
+        return byStage != 0 ? byStage : BY_POSITION.compare(first, second);
+    };
 
     /** With shares, the turn of a candidate before its first search: the last of its priority. */
     static final long LAST_TURN = Long.MAX_VALUE;

@@ -26,7 +26,6 @@ import dev.steppe.state.StateView;
 import dev.steppe.verify.SinglePlacementCheck;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,8 +63,7 @@ final class CapacityMatcher {
     /** Demands that have become the first of their shapes since the last match. */
     private final List<Demand> entered = new ArrayList<>();
     /** Waiters whose position depends on their size, by the start of their wait. */
-    private final TreeSet<Waiter> bySize = new TreeSet<>(
-            Comparator.comparingLong((Waiter waiter) -> waiter.sinceMs).thenComparingLong(waiter -> waiter.evalId));
+    private final TreeSet<Waiter> bySize = new TreeSet<>(Waiter.LONGEST_WAITING);
 
     private final WaitKind.Subscribers subscribers = new WaitKind.Subscribers();
     private final TreeSet<Waiter> toWake = new TreeSet<>(Waiter.ORDER); // once their planners have answered

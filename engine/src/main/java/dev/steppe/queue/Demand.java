@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The allocations of one group, in one version of its job, that wait for a node. Owned by {@link JobQueue}. */
 final class Demand {
-    static final Comparator<Demand> ORDER = Comparator.comparing((Demand demand) -> demand.waiter, Waiter.ORDER)
-            .thenComparingInt(demand -> demand.number);
+    static final Comparator<Demand> ORDER = (first, second) -> {
+        int byWaiter = Waiter.ORDER.compare(first.waiter, second.waiter);
+        return byWaiter != 0 ? byWaiter : Integer.compare(first.number, second.number);
+    };
 
     final Waiter waiter;
     /** Its place among the demands of the waiter. */

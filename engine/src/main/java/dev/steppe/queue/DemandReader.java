@@ -43,7 +43,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,11 +86,7 @@ final class DemandReader {
         waiter.topology = current == null ? Topology.NONE : Domains.topologyOf(current.spec(), view);
         String namespace = waiter.job.namespace();
         String partition = accounts.hasShares() || view.quotaOf(namespace) != null ? namespace : "";
-        List<Demand> demands = guarded(
-                List.of(),
-                () -> IntStream.range(0, shortfall.groups().size())
-                        .mapToObj(number -> demand(waiter, shortfall, number, partition, view))
-                        .toList());
+        List<Demand> demands = guarded(List.of(), () -> demands(waiter, shortfall, partition, view));
         if (!demands.isEmpty()) {
             return demands;
         }
@@ -237,6 +232,14 @@ final class DemandReader {
         }
     }
 
+    private List<Demand> demands(Waiter waiter, Shortfall shortfall, String partition, StateView view) {
+        Demand[] demands = new Demand[shortfall.groups().size()];
+        for (int number = 0; number < demands.length; number++) {
+            demands[number] = demand(waiter, shortfall, number, partition, view);
+        }
+        return List.of(demands);
+    }
+
     private Demand demand(Waiter waiter, Shortfall shortfall, int number, String partition, StateView view) {
         Shortfall.Group unplaced = shortfall.groups().get(number);
         Job job = unplaced.version().spec();
@@ -270,6 +273,15 @@ final class DemandReader {
         return new Demand(waiter, number, needs, lane, shape, unplaced.count());
     }
 
+    private static boolean mountsVolumes(Job job) {
+        for (TaskGroup group : job.groups()) {
+            if (!group.needs().volumes().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private RequirementKey keyOf(Job job, TaskGroup group) {
         if (keys.size() == REQUIREMENT_SETS_MAX) {
             keys.clear();
@@ -283,8 +295,7 @@ final class DemandReader {
         boolean hasQuota = view.quotaOf(job.key().namespace()) != null;
         boolean dependsOnJob = job.type().isOnEveryNode()
                 || (hasQuota && isGang)
-                || job.groups().stream()
-                        .anyMatch(group -> !group.needs().volumes().isEmpty())
+                || mountsVolumes(job)
                 || ((isGang || needs.isOnePerNode()) && view.allocationCountOf(job.key()) > 0);
         if (dependsOnJob) {
             return List.of(job.key(), needs.group().name());

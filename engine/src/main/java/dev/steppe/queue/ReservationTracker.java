@@ -13,7 +13,6 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +38,7 @@ final class ReservationTracker {
     private final PlanningBudget budget = new PlanningBudget();
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only
     /** The candidates that will gain a right by waiting, by the time of their next. */
-    private final TreeSet<Candidate> timed =
-            new TreeSet<>(Comparator.comparingLong(Candidate::nextStageMs).thenComparing(Candidate.BY_POSITION));
+    private final TreeSet<Candidate> timed = new TreeSet<>(Candidate.BY_NEXT_STAGE);
     /** The bookings of the earlier queue, until their jobs are read; look-up only. */
     private final Map<JobKey, Booking> earlier = new HashMap<>();
     /** Whether the earlier queue had the same view, and so the same settings and shares. */

@@ -17,8 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A job in the queue: its blocked evaluation, its demands and its claims. Owned by {@link JobQueue}. */
 final class Waiter {
-    static final Comparator<Waiter> ORDER =
-            Comparator.comparing((Waiter waiter) -> waiter.position).thenComparingLong(waiter -> waiter.evalId);
+    // The comparators of the queue's trees are written out, because the JIT compiler cannot inline composed ones.
+    static final Comparator<Waiter> ORDER = (first, second) -> {
+        int byPosition = first.position.compareTo(second.position);
+        return byPosition != 0 ? byPosition : Long.compare(first.evalId, second.evalId);
+    };
+
+    static final Comparator<Waiter> LONGEST_WAITING = (first, second) -> first.sinceMs != second.sinceMs
+            ? Long.compare(first.sinceMs, second.sinceMs)
+            : Long.compare(first.evalId, second.evalId);
 
     final JobKey job;
     final long evalId;

@@ -64,14 +64,24 @@ public record GroupFailure(
         ReasonCounts exhausted = ReasonCounts.parse(ReleasedSpelling.EXHAUSTED, exhaustedBy);
         this.exhaustedBy = exhausted;
         this.detail = detail;
-        this.restrictions = inOrderOfKeys(exhausted)
-                .map(Restriction::of)
-                .filter(Objects::nonNull)
-                .toList();
+        this.restrictions = restrictionsOf(exhausted);
+    }
+
+    /** Most failures have no restriction, and are spared the sorting: every job that waits has a failure. */
+    private static List<Restriction> restrictionsOf(ReasonCounts exhausted) {
+        for (CodedReason reason : exhausted.reasons()) {
+            if (Restriction.of(reason) != null) {
+                return inOrderOfKeys(exhausted)
+                        .map(Restriction::of)
+                        .filter(Objects::nonNull)
+                        .toList();
+            }
+        }
+        return List.of();
     }
 
     private static Stream<CodedReason> inOrderOfKeys(ReasonCounts exhausted) {
-        return exhausted.byReason().keySet().stream().sorted(Comparator.comparing(ReleasedSpelling.EXHAUSTED::spell));
+        return exhausted.reasons().stream().sorted(Comparator.comparing(ReleasedSpelling.EXHAUSTED::spell));
     }
 
     /** A failure with these numbers of nodes by reason. */
@@ -83,14 +93,16 @@ public record GroupFailure(
             Map<CodedReason, Integer> filtered,
             Map<CodedReason, Integer> exhausted,
             Detail detail) {
+        ReasonCounts filteredBy = ReasonCounts.of(ReleasedSpelling.FILTERED, filtered);
+        ReasonCounts exhaustedBy = ReasonCounts.of(ReleasedSpelling.EXHAUSTED, exhausted);
         return new GroupFailure(
                 group,
                 unplacedCount,
                 nodesEvaluated,
-                filtered.values().stream().mapToInt(count -> count).sum(),
-                exhausted.values().stream().mapToInt(count -> count).sum(),
-                ReasonCounts.of(ReleasedSpelling.FILTERED, filtered),
-                ReasonCounts.of(ReleasedSpelling.EXHAUSTED, exhausted),
+                filteredBy.sum(),
+                exhaustedBy.sum(),
+                filteredBy,
+                exhaustedBy,
                 detail);
     }
 

@@ -5,6 +5,7 @@ import dev.steppe.base.Required;
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -57,6 +58,20 @@ public final class ReasonCounts extends AbstractMap<String, Integer> implements 
         SortedMap<CodedReason, Integer> byReason = new TreeMap<>();
         copy.forEach((text, count) -> byReason.put(spelling.parse(text), count));
         return copy.isEmpty() ? EMPTY : new ReasonCounts(spelling, byReason, copy);
+    }
+
+    /** The reasons, in ascending order. */
+    public List<CodedReason> reasons() {
+        return List.of(reasons);
+    }
+
+    /** The sum of the counts. */
+    public int sum() {
+        int sum = 0;
+        for (int count : counts) {
+            sum += count;
+        }
+        return sum;
     }
 
     /** A copy of the counts. */
