@@ -452,7 +452,7 @@ final class PlanEffect {
         AllocationEdit edit = AllocationRows.named(entry, previousId);
         boolean countsLosses = group.maxLosses() > 0 && entry.state().follows(ApplyRule.LOSSES_ARE_BOUNDED);
         int lossCount = countsLosses ? Losses.inheritedFrom(current(), edit.record()) : 0;
-        // The failures of a handler still count after a loss or a move.
+        // The failures of a handler still count after a loss, a move or a preemption.
         boolean keepsAttempts = !edit.hasPlainHistory() && current().spec().hasHandler();
         List<History.Attempt> attempts =
                 keepsAttempts ? edit.history().tracker().attempts() : List.of();

@@ -78,6 +78,14 @@ public final class EndedAllocations {
         return row.origin().isOf(job) && row.isLeftStopped();
     }
 
+    /**
+     * Whether a task with a handler was preempted. Its next run names the allocation as its predecessor, and so
+     * inherits the attempts. Other work that was preempted begins anew.
+     */
+    static boolean isEvictedTask(JobVersion job, Allocation.Status status) {
+        return status.desired() == Allocation.DesiredStatus.EVICT && job.spec().hasHandler();
+    }
+
     /** Whether the allocation is left over from an earlier job with the same key. */
     static boolean isOfPurgedJob(JobVersion job, Allocation.Origin origin) {
         return origin.jobCreateIndex() != job.indexes().createIndex();
@@ -149,7 +157,8 @@ public final class EndedAllocations {
                 return true;
             }
             boolean isPredecessor = row.status().client() == ClientStatus.LOST
-                    || history.transition().migrate();
+                    || history.transition().migrate()
+                    || isEvictedTask(current, row.status());
             return !isSuccessor && (history.next() != null || !isPredecessor);
         }
         if (!origin.isOf(current) && !isDoneInRun) {

@@ -457,7 +457,10 @@ final class GroupReconciler extends GroupStep {
         NavigableMap<Integer, Allocation> predecessors = new TreeMap<>();
         last.forEachInt((ordinal, position) -> {
             Allocation holder = allocations.record(position);
-            if (holder.history().next() == null && (isLeftUnreplaced(holder) || draft.isStopped(holder.id()))) {
+            boolean awaitsReplacement = isLeftUnreplaced(holder)
+                    || draft.isStopped(holder.id())
+                    || (holder.origin().isOf(job) && EndedAllocations.isEvictedTask(job, holder.status()));
+            if (holder.history().next() == null && awaitsReplacement) {
                 predecessors.put(ordinal, holder);
             }
         });

@@ -283,6 +283,39 @@ final class TasksTest {
         assertEquals(State.FAILED, status(id).state());
     }
 
+    /** The next run is placed at once on a spare worker, or else after the end of the preempted run is stored. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPreemptedRunUsesUpNoRetryAndRenewsNone(boolean hasSpareWorker) {
+        TaskHandler<String, String> failing = (word, task) -> {
+            if (word.equals("urgent")) {
+                return word;
+            }
+            ran.add("attempt " + task.attempt());
+            throw new IOException("no disk");
+        };
+        manual.allowPreemption();
+        start(worker("n1").executor(queued::add).handle(SHOUT, failing));
+        TaskId<String> id =
+                submit(SHOUT.withRetries(RetryPolicy.fixed(1, Duration.ZERO)).request("a"));
+        queued.remove().run();
+        manual.engine.runUntilIdle();
+        if (hasSpareWorker) {
+            start(Worker.builder(Node.of("small", "dc1", Resources.cores(1).memoryGib(1)), manual.engine)
+                    .handle(SHOUT, failing));
+        }
+
+        submit(SHOUT.withPriority(90).withResources(Resources.cores(4)).request("urgent"));
+        while (!queued.isEmpty()) {
+            queued.remove().run();
+            manual.engine.runUntilIdle();
+        }
+
+        assertEquals(List.of("attempt 1", "attempt 2"), ran);
+        assertEquals(State.FAILED, status(id).state());
+        assertEquals(2, status(id).attempt());
+    }
+
     @Test
     void aPermanentFailureIsNotRetriedAndCancelsWhatAwaitsIt() {
         start((word, task) -> {
