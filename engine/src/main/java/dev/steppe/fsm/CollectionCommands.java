@@ -13,6 +13,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.pipeline.RunEnds;
+import dev.steppe.reconcile.AwaitedHandlers;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
@@ -56,7 +57,12 @@ final class CollectionCommands {
         for (AllocationId id : silent) {
             AllocationEdit row = state.editAllocation(id);
             if (row != null && row.isShuttingDown() && jobs.hasEndedInSilence(row.record())) {
+                JobVersion job = state.job(row.job());
+                boolean isAwaited = AwaitedHandlers.isAwaited(row, job);
                 AllocationRows.endShutdown(entry, row, ClientStatus.COMPLETE);
+                if (job != null && isAwaited && entry.evaluationsLeft() > 0) {
+                    entry.createEvaluation(job, Evaluation.Trigger.NODE_UPDATE, 0, 0);
+                }
             }
         }
         CollectionChecks rules = rules(entry, command);

@@ -24,6 +24,7 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.pipeline.BatchRun;
+import dev.steppe.reconcile.AwaitedHandlers;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.AllocationEdit;
@@ -131,6 +132,9 @@ final class NodeCommands {
         if (affected.size() > EntryTx.IDS_MAX) {
             return tooMany(entry, changed.size(), affected.size());
         }
+        if (command.status() == NodeStatus.DOWN || command.status() == NodeStatus.DISCONNECTED) {
+            changed.forEach(node -> addTasksThatAwaitHandlers(entry, node, affected));
+        }
         endShutdowns(entry, changed, command.status());
         for (NodeRow node : changed) {
             entry.state().putNode(node.node(), command.status(), entry.index());
@@ -167,7 +171,8 @@ final class NodeCommands {
     }
 
     /**
-     * Removes a node. No job is evaluated: live allocations refer to their node's row, so they must have left before.
+     * Removes a node. Live allocations refer to their node's row, so they must have left before. Only the tasks that
+     * await a handler there are evaluated.
      */
     static CommandOutcome purge(EntryTx entry, Command.PurgeNode command) {
         NodeRow node = entry.state().node(command.nodeId());
@@ -248,17 +253,32 @@ final class NodeCommands {
      * shutdown goes on as the wait for a lost allocation, and ends at the same time.
      */
     static void loseShutdowns(EntryTx entry, NodeRow node) {
+        Set<JobKey> tasks = new TreeSet<>();
+        addTasksThatAwaitHandlers(entry, node, tasks);
         for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
             boolean isAwaited = node.status() == NodeStatus.DOWN && isAwaitedInSilence(entry, row);
             long lostAtMs = isAwaited ? row.history().modifyTimeMs() : entry.nowMs();
             AllocationRows.endShutdown(entry, AllocationRows.named(entry, row.id()), ClientStatus.LOST, lostAtMs);
         }
+        createEvaluation(entry, tasks, Trigger.NODE_UPDATE, "");
     }
 
     private static void addAwaited(EntryTx entry, NodeRow node, Set<JobKey> jobs) {
         for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
             if (isAwaitedInSilence(entry, row)) {
                 jobs.add(row.slot().job());
+            }
+        }
+    }
+
+    /** Tasks beyond the evaluations of one entry are left to the sweep, so that they never keep a node up. */
+    private static void addTasksThatAwaitHandlers(EntryTx entry, NodeRow node, Set<JobKey> jobs) {
+        for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
+            JobKey job = row.slot().job();
+            if (jobs.size() < entry.evaluationsLeft()
+                    && AwaitedHandlers.isAwaited(
+                            AllocationRows.named(entry, row.id()), entry.state().job(job))) {
+                jobs.add(job);
             }
         }
     }

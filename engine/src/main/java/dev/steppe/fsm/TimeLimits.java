@@ -156,7 +156,9 @@ public final class TimeLimits {
                         cause));
         AllocationRows.write(entry, row);
         deltas.flush(entry);
-        if (job != null && isAttempt && !job.spec().type().isOnEveryNode()) {
+        // A task awaits the handler of an earlier version too.
+        boolean isAwaited = isAttempt || (job != null && job.spec().hasHandler() && !job.stopped());
+        if (job != null && isAwaited && !job.spec().type().isOnEveryNode()) {
             evaluate(entry, job);
         }
     }

@@ -17,6 +17,7 @@ import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.reconcile.AwaitedHandlers;
 import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
@@ -97,7 +98,8 @@ final class ReportPolicy {
         boolean isDecisive = isStartAwaited(row, item, node)
                 || changesBudget(row, item)
                 || (job != null && lowersSystemGoal(row, job, node))
-                || followsSystemStop(row, node);
+                || followsSystemStop(row, node)
+                || endsAwaitedHandler(row, item);
         return isDecisive ? Trigger.NODE_UPDATE : null;
     }
 
@@ -177,6 +179,12 @@ final class ReportPolicy {
      */
     private boolean followsSystemStop(AllocationCursor row, NodeRow node) {
         return row.isServerTerminal() && row.transition().migrate() && node.isReady() && systemJobOf(row) != null;
+    }
+
+    private boolean endsAwaitedHandler(AllocationCursor row, ReportItem item) {
+        return row.isShuttingDown()
+                && item.client().isTerminal()
+                && AwaitedHandlers.isAwaited(row, view.job(row.job()));
     }
 
     private @Nullable JobVersion systemJobOf(AllocationCursor row) {

@@ -103,7 +103,8 @@ public record PlanAttempt(
     /**
      * Whether the job must be planned again after this plan, because the plan changes the inputs of its own decisions.
      * These are the policies of allocations, the room for an update in place, the health of the deployment, and whether
-     * an allocation or its replacement counts. The evaluation ends only with a pass that changes nothing.
+     * an allocation or its replacement counts. Only the stop of a task shows whether its handler has to be awaited. The
+     * evaluation ends only with a pass that changes nothing.
      */
     static boolean isStepOfUpdate(JobVersion job, Plan plan, StateView view) {
         if (plan.isEmpty() || view.allocationCountOf(plan.job()) == 0) {
@@ -115,6 +116,9 @@ public record PlanAttempt(
                                 || !plan.stops().isEmpty()
                                 || !plan.marks().isEmpty()))
                 || !plan.deployment().create().isEmpty()
+                || (job.spec().hasHandler()
+                        && !plan.stops().isEmpty()
+                        && plan.places().isEmpty())
                 || (!plan.stops().isEmpty() && view.countOfJob(job.key(), PlanAttempt::isReplacedButNotStopped) > 0)
                 || view.cursorOfJob(job.key()).hasLive(row -> !row.origin().isOf(job))
                 || plan.places().stream()

@@ -46,9 +46,9 @@ import org.jspecify.annotations.Nullable;
  * 9:01. The gang keeps the room of all members until it is placed, or until 9:10. With an evaluation for 9:30 it keeps
  * nothing.
  *
- * <p>A task with a handler keeps its room only while it rejoins the queue: after a loss, or after a failure that is
- * retried without delay, until its evaluation has placed it or is blocked. {@link StoppingTasks} adds the holds of
- * tasks whose handlers have not returned.
+ * <p>A task with a handler keeps its room only while it rejoins the queue: after a loss, after a failure that is
+ * retried without delay, or when its handler returns after a stop, until its evaluation has placed it or is blocked.
+ * {@link StoppingTasks} adds the holds of tasks whose handlers have not returned.
  */
 final class RoomHoldTracker {
     /** Outlasts the usual delays and the reboot of a node. A longer wait is left to reservations, which backfill. */
@@ -184,7 +184,9 @@ final class RoomHoldTracker {
     private void read(AllocationCursor row, StateView view) {
         while (row.next()) {
             stopping.update(row, view);
-            if (hasBrokenOff(row) || (!jobs.isEmpty() && jobs.containsKey(row.job()))) {
+            if (hasBrokenOff(row)
+                    || hasReturnedAfterStop(row, view)
+                    || (!jobs.isEmpty() && jobs.containsKey(row.job()))) {
                 update(row, view);
             }
         }
@@ -205,10 +207,16 @@ final class RoomHoldTracker {
                 || status.endedAs(Outcome.LOST);
     }
 
+    /** Whether the allocation is a stopped run of a task, and its handler has returned or is given up. */
+    private static boolean hasReturnedAfterStop(AllocationCursor row, StateView view) {
+        JobVersion job = row.isServerTerminal() && row.status().client().isTerminal() ? view.job(row.job()) : null;
+        return job != null && job.spec().hasHandler();
+    }
+
     private void update(AllocationCursor row, StateView view) {
         JobGaps job = jobs.get(row.job());
         Gap before = job == null ? null : job.gaps.get(row.id());
-        Gap gap = hasBrokenOff(row) ? gapOf(row, before, view) : null;
+        Gap gap = hasBrokenOff(row) || hasReturnedAfterStop(row, view) ? gapOf(row, before, view) : null;
         if (Objects.equals(gap, before) || (job == null && jobs.size() == JOBS_MAX)) {
             return;
         }
@@ -250,7 +258,7 @@ final class RoomHoldTracker {
                 row.status().overdue());
     }
 
-    /** Whether the current version lets a row that {@link #hasBrokenOff} be replaced before {@code byMs}. */
+    /** Whether the current version lets a row that may leave a gap be replaced before {@code byMs}. */
     private static boolean isToBeReplaced(Allocation row, JobVersion job, long byMs, StateView view) {
         TaskGroup group = job.spec().group(row.slot().group()).orElse(null);
         if (group == null || row.history().next() != null || !row.origin().isOf(job)) {
@@ -259,6 +267,8 @@ final class RoomHoldTracker {
             return true;
         } else if (row.status().endedAs(Outcome.LOST)) {
             return !Losses.isGivenUp(job, row);
+        } else if (job.spec().hasHandler() && row.isServerTerminal()) {
+            return true;
         }
         return Rescheduling.nextAttemptMs(
                         group.policies().reschedule(), row, job.spec().type(), view::follows)

@@ -47,11 +47,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failed allocation is not updated in place. It is replaced in a rolling update, if the deployment cannot
  * otherwise reach its goal, or if the current version would reschedule it and its own does not.
+ *
+ * <p>A task {@linkplain AwaitedHandlers whose handler may run} is only stopped. A later pass places its next run.
  */
 final class GroupReconciler extends GroupStep {
     private final BitSet positions;
     private final GroupAllocations members;
     private final GroupUpdate update;
+    private final boolean awaitsHandler;
     private final BitSet destructive = new BitSet();
     private final BitSet inPlace = new BitSet();
     private final List<PendingPlacement> pendingPlacements = new ArrayList<>();
@@ -86,6 +89,7 @@ final class GroupReconciler extends GroupStep {
         this.positions = positions;
         members = new GroupAllocations(this, positions);
         update = new GroupUpdate(this);
+        awaitsHandler = AwaitedHandlers.mayRun(input, job);
     }
 
     /** Adds the changes of the group to the draft; returns whether the group is complete and healthy. */
@@ -96,7 +100,9 @@ final class GroupReconciler extends GroupStep {
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
         boolean isReady = update.isRolling();
-        collectPendingPlacements();
+        if (!awaitsHandler) {
+            collectPendingPlacements();
+        }
         if (isReady) {
             replaceRevived();
             replaceFailed();
@@ -559,8 +565,12 @@ final class GroupReconciler extends GroupStep {
             int ordinal = members.slots.forReplacement(allocations.ordinal(position));
             boolean isCurrent = allocations.origin(position).isOf(job);
             Plan.Stop stop = new Plan.Stop(id, false, isCurrent ? StopReason.NOT_NEEDED : StopReason.UPDATED);
-            draft.destructive.add(
-                    new Placement(group.name(), ordinal, job, update.isCounted(), id, stop, false, false, "", 1));
+            if (awaitsHandler) {
+                draft.stop(allocations.record(position), stop.reason(), 0);
+            } else {
+                draft.destructive.add(
+                        new Placement(group.name(), ordinal, job, update.isCounted(), id, stop, false, false, "", 1));
+            }
         }
         count(Change.DESTRUCTIVE_UPDATE, taken.size());
         count(Change.IGNORE, -taken.size());
@@ -577,7 +587,7 @@ final class GroupReconciler extends GroupStep {
                     && allocation.history().next() == null // as in AllocationCursor.isLeftStopped
                     && allocation.history().transition().migrateDisablePlacement()
                     && !allocation.history().transition().reschedule();
-            if (!isRescheduled && !isDrained) {
+            if (!isRescheduled && !isDrained && !awaitsHandler) {
                 places.add(wanted(new PendingPlacement(nameOf(allocation), allocation, Cause.MIGRATED), null));
             }
         }

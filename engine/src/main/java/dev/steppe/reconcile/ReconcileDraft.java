@@ -60,14 +60,20 @@ final class ReconcileDraft {
         }
     }
 
-    /** Marks allocations as lost that are stopped or evicted on a node that is down: nobody will report their end. */
+    /**
+     * Marks allocations as lost that are stopped or evicted on a node that is down: nobody will report their end. An
+     * awaited handler is lost with a disconnected node too, as a running task is.
+     */
     void markStoppedAsLost(ReconcileInput input) {
         AllocationColumns allocations = input.allocations();
         for (int position = 0; position < allocations.count(); position++) {
             if (allocations.isServerTerminal(position)
                     && !allocations.status(position).client().isTerminal()) {
                 NodeRow node = input.nodes().node(allocations.nodeId(position));
-                boolean isDown = node == null || node.status() == NodeStatus.DOWN;
+                boolean isDown = node == null
+                        || node.status() == NodeStatus.DOWN
+                        || (node.status() == NodeStatus.DISCONNECTED
+                                && AwaitedHandlers.isAwaited(allocations.row(position), input.job()));
                 // An allocation that its client never reported holds nothing, and the loss of its node causes no
                 // evaluation for it.
                 if (isDown && allocations.record(position).isReported()) {

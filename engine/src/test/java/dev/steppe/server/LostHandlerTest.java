@@ -12,18 +12,27 @@ import dev.steppe.api.TaskType;
 import dev.steppe.api.Work;
 import dev.steppe.api.WorkReport;
 import dev.steppe.api.WorkerResponse.Status;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -119,7 +128,7 @@ final class LostHandlerTest {
     }
 
     private static Node node(String id, int cores) {
-        return Node.of(id, "dc1", Resources.cores(cores).memoryGib(64));
+        return Node.of(id, "dc1", Resources.cores(cores).memoryGib(64).diskGib(4));
     }
 
     private void passSeconds(int count) {
@@ -241,5 +250,67 @@ final class LostHandlerTest {
         connected.clear();
 
         assertEquals(1, new Session(node("n1", 1), "second").runningCount());
+    }
+
+    /** A drain has stopped the task, and its next run waits for the handler. The sweep must not be needed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"report", "down", "disconnected", "new session", "election", "removal"})
+    void theNextRunIsPlacedOnceTheHandlerIsGivenUp(String how) {
+        Session worker = new Session(node("n1", 2), "first");
+        if (how.equals("disconnected")) {
+            TaskGroup group = TaskGroup.of("g", 1, Task.of("run", "handler", 100, 100));
+            Disconnect patient = new Disconnect(3_600_000, 0, false, Disconnect.Keep.KEEP_ORIGINAL);
+            Job job = Job.of("patient", group.withPolicies(group.policies().withDisconnect(patient)));
+            manual.submit(job.withType(JobType.SYSTEM));
+        }
+        JobKey task = TaskJobs.keyOf("default", submit(ECHO));
+        AllocationId stubborn = manual.live(task.id()).getFirst().id();
+        manual.must(manual.engine.drain("n1", DrainSpec.atOnce().ignoringSystemJobs()));
+        Session other = new Session(node("n2", 2), "other");
+        passSeconds(20);
+        assertEquals(List.of(), manual.nodesOf(task.id()));
+
+        switch (how) {
+            case "report" -> worker.end(stubborn);
+            case "election" -> {
+                manual.restart();
+                worker.end(stubborn);
+            }
+            case "removal" -> {
+                connected.remove(worker);
+                manual.must(manual.engine.removeNode("n1"));
+                passSeconds(3);
+            }
+            case "new session" -> {
+                connected.remove(worker);
+                assertEquals(0, new Session(node("n1", 2), "second").runningCount());
+            }
+            default -> {
+                connected.remove(worker);
+                passSeconds(30);
+                NodeStatus status =
+                        manual.engine.view().node("n1").orElseThrow().status();
+                assertEquals(how, status.name().toLowerCase(Locale.ROOT));
+            }
+        }
+
+        assertTrue(other.reports.containsKey(manual.live(task.id()).getFirst().id()));
+        assertTrue(manual.engine.view().evaluations(task).stream()
+                .noneMatch(row -> row.trigger() == Evaluation.Trigger.SWEEP));
+    }
+
+    @Test
+    void aNewVersionOfItsTaskIsPlacedOnlyAfterItHasReturned() {
+        Session worker = new Session(node("n1", 4), "first");
+        JobKey task = TaskJobs.keyOf("default", submit(ECHO));
+        AllocationId stubborn = manual.live(task.id()).getFirst().id();
+        Job job = manual.engine.view().job(task).orElseThrow().spec();
+        manual.submit(job.withGroups(List.of(job.groups().getFirst().withMeta(new TreeMap<>(Map.of("k", "v"))))));
+        passSeconds(20);
+        assertEquals(List.of(), manual.nodesOf(task.id()));
+
+        worker.end(stubborn);
+
+        assertEquals(List.of("n1"), manual.nodesOf(task.id()));
     }
 }

@@ -11,6 +11,7 @@ import dev.steppe.api.TaskStatus.State;
 import dev.steppe.api.TaskType;
 import dev.steppe.api.Worker;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A handler that ignores its interrupt. It has a thread of its own; all else runs on the test's thread and clock. */
@@ -38,6 +40,12 @@ final class StubbornHandlerTest {
     private final Semaphore begun = new Semaphore(0);
     private final Semaphore released = new Semaphore(0);
     private ManualEngine manual;
+
+    /** Why a task has to leave its node. */
+    enum Stop {
+        PREEMPTION,
+        DRAIN
+    }
 
     @BeforeEach
     void open(@TempDir Path directory) {
@@ -85,6 +93,20 @@ final class StubbornHandlerTest {
 
     private void cancel(TaskId<String> id) {
         assertTrue(manual.done(manual.engine.tasks().cancel(id)));
+    }
+
+    /** Runs a stubborn task on the only core of n1, and stops it. Nothing is left to wait for that core. */
+    private TaskId<String> runAndStop(TaskType<String, String> type, Stop stop) {
+        manual.allowPreemption();
+        startWorker("n1", 1);
+        TaskId<String> id = runStubborn(type);
+        if (stop == Stop.PREEMPTION) {
+            cancel(submit(ECHO.withPriority(90), "urgent"));
+        } else {
+            manual.must(manual.engine.drain("n1", DrainSpec.atOnce()));
+        }
+        manual.pass(2_000);
+        return id;
     }
 
     private void release() throws InterruptedException {
@@ -280,5 +302,62 @@ final class StubbornHandlerTest {
         assertEquals(0, started.size());
         release();
         assertEquals(1, started.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PREEMPTION, false", "PREEMPTION, true", "DRAIN, false", "DRAIN, true"})
+    void itsNextRunLeavesTheRoomOfOtherNodesToOtherTasks(Stop stop, boolean isLeaderNew) {
+        TaskId<String> stubborn = runAndStop(ECHO, stop);
+        if (isLeaderNew) {
+            manual.restart();
+        }
+        startWorker("n2", 1);
+        passMinutes(2);
+
+        assertEquals(List.of(), nodesOf(stubborn));
+        assertEquals(State.RUNNING, stateOf(submit(ECHO, "next")));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void itKeepsItsShareOfALimitOnlyOnce(Stop stop) {
+        manual.must(manual.engine.putLimit("licences", 2));
+        TaskType<String, String> licensed = ECHO.withLimit("licences", 1);
+        runAndStop(licensed, stop);
+        startWorker("n2", 8);
+        passMinutes(2);
+
+        assertEquals(State.RUNNING, stateOf(submit(licensed, "next")));
+    }
+
+    /** No time passes after the return, so the sweep has no part in this. */
+    @ParameterizedTest
+    @EnumSource
+    void itsNextRunGetsItsShareOfALimitBeforeLaterTasks(Stop stop) throws InterruptedException {
+        manual.must(manual.engine.putLimit("licences", 1));
+        TaskType<String, String> licensed = ECHO.withLimit("licences", 1);
+        TaskId<String> stubborn = runAndStop(licensed, stop);
+        startWorker("n2", 8);
+        TaskId<String> later = submit(licensed, "later");
+        passMinutes(2);
+
+        release();
+
+        assertEquals(1, nodesOf(stubborn).size());
+        assertEquals(State.WAITING, stateOf(later));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void itsNextRunGetsItsRoomBeforeLaterTasks(Stop stop) throws InterruptedException {
+        TaskId<String> stubborn = runAndStop(ECHO, stop);
+        manual.must(manual.engine.cancelDrain("n1", true));
+        TaskId<String> later = submit(ECHO, "later");
+        passMinutes(2);
+
+        release();
+
+        assertEquals(List.of("n1"), nodesOf(stubborn));
+        assertEquals(State.WAITING, stateOf(later));
     }
 }

@@ -118,7 +118,7 @@ public final class StrandedWorkWatcher {
         Set<AllocationId> stranded = new TreeSet<>();
         used.displacedOn(node.ordinal(), view).forEach(row -> stranded.add(row.id()));
         return view.liveAllocationsOn(node.ordinal()).stream()
-                .filter(row -> !row.isReported() && mayMove(row, late, view))
+                .filter(row -> !row.isReported() && mayMove(row, view))
                 .filter(row -> stranded.contains(row.id()) || late.stream().anyMatch(task -> inherits(row, task)))
                 .map(Allocation::id)
                 .toList();
@@ -128,13 +128,12 @@ public final class StrandedWorkWatcher {
         return row.id().equals(task.history().preemptedBy()) || row.held().excludes(task.held());
     }
 
-    /** A job that runs on every node has no other place, and the next run of a late task would await it anywhere. */
-    private static boolean mayMove(Allocation row, List<Allocation> late, StateView view) {
+    /** A job that runs on every node has no other place. */
+    private static boolean mayMove(Allocation row, StateView view) {
         JobVersion job = view.job(row.slot().job());
         return job != null
                 && RoomHolds.bind(job.spec().type())
-                && !row.history().transition().migrate()
-                && late.stream().noneMatch(task -> task.slot().equals(row.slot()));
+                && !row.history().transition().migrate();
     }
 
     /** Log time of the next check; {@code Long.MAX_VALUE} = none. */

@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  *       unless a group without canaries has lost an allocation of that version.
  *   <li>for queued moves, but only beside the room that {@link MoveClaims} allows them.
  *   <li>for the retries of jobs ahead, but only beside the room that {@link RetryClaims} allows them.
+ *   <li>as a task, but only while its stopped handler may run on a connected node. W10 forbids a placement then.
  *   <li>after lost races, but only for a minute.
  *   <li>as a system job, but only on a node where it has failed, until it is submitted or evaluated by hand; and during
  *       a deployment.
@@ -233,7 +234,7 @@ final class JobDemand {
 
     private boolean keepsItsName(Allocation row, TaskGroup group) {
         History history = row.history();
-        if (isLostTooOften(row, group)) {
+        if (isLostTooOften(row, group) || isStoppingHandler(row, view)) {
             return true;
         }
         boolean hasFailedForGood = row.status().client() == ClientStatus.FAILED
@@ -262,6 +263,16 @@ final class JobDemand {
                         || staysDrained
                         || (row.origin().isOf(job) && row.status().overdue())
                         || (row.origin().isOf(job) && hasFailedForGood));
+    }
+
+    /** Whether the allocation is a stopped run of a task, and a connected node has yet to report its end. */
+    static boolean isStoppingHandler(Allocation row, StateView view) {
+        JobVersion task = row.isShuttingDown() ? view.job(row.slot().job()) : null;
+        NodeRow node = view.node(row.nodeId());
+        return task != null
+                && task.spec().hasHandler()
+                && node != null
+                && (node.status() == NodeStatus.READY || node.status() == NodeStatus.INITIALIZING);
     }
 
     private boolean isLostTooOften(Allocation row, TaskGroup group) {

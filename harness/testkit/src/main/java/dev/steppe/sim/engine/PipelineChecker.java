@@ -43,6 +43,7 @@ import java.util.TreeMap;
  *   <li>W7: Once faults have ended, every pipeline ends. It succeeds if it is resumed, or submitted again.
  *   <li>W8: The only worker of a node is neither superseded nor refused, and no call fails without a cause.
  *   <li>W9: A task ends within half an interval after its lease.
+ *   <li>W10: A task with a handler is not placed while a connected node has yet to report the end of its earlier run.
  * </ul>
  *
  * <p>A task that is frozen beyond its lease holds neither its name nor a licence.
@@ -289,6 +290,13 @@ final class PipelineChecker {
         if (old == null) {
             current.attempts.add(attempt);
             findings.check(!current.settled.get(attempt.ordinal), "W6", "repeats finished work", row);
+            if (current.job.hasHandler()) {
+                for (Allocation earlier :
+                        entry.after().allocationsOfJob(row.slot().job())) {
+                    boolean isAwaited = JobDemand.isStoppingHandler(earlier, entry.after());
+                    findings.check(!isAwaited, "W10", "is placed before the end of " + earlier.id(), row);
+                }
+            }
             return;
         }
         if (!old.origin().equals(row.origin())
