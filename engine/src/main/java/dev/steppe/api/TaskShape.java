@@ -3,6 +3,7 @@ package dev.steppe.api;
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.SpecSettings;
 import java.time.Duration;
 
 /**
@@ -22,7 +23,7 @@ public record TaskShape(
         RetryPolicy retries,
         Duration timeLimit) {
     /** The prefix of the node attribute by which a worker announces a handler. The handler's name follows. */
-    public static final String ATTRIBUTE_PREFIX = "handler.";
+    public static final String ATTRIBUTE_PREFIX = SpecSettings.HANDLER_ATTRIBUTE_PREFIX;
 
     /** The value of that attribute. */
     public static final String ATTRIBUTE_VALUE = "1";

@@ -69,11 +69,6 @@ final class TaskJobs {
         return view.level() >= SpecSettings.HANDLER.field().level();
     }
 
-    /** Whether the worker of the node has a handler for any type of task. */
-    static boolean areHandledBy(Node node) {
-        return node.attributes().keySet().stream().anyMatch(key -> key.startsWith(TaskShape.ATTRIBUTE_PREFIX));
-    }
-
     static JobKey keyOf(String namespace, TaskId<?> id) {
         return new JobKey(namespace, PREFIX + id);
     }

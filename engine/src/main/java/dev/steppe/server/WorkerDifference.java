@@ -78,7 +78,7 @@ public final class WorkerDifference {
         }
         NodeWork.stoppingOn(node, view).forEach(row -> stops.add(row.id()));
         compareReports(view.liveCursorOn(node.ordinal()));
-        if (lostIds != null && TaskJobs.areStoredIn(view) && TaskJobs.areHandledBy(node.node())) {
+        if (lostIds != null && WorkerSessions.handlesTasks(view, node)) {
             lost = LostHandlers.of(lostIds, node.node(), view);
         }
         if (request.isLeaving()) {

@@ -5,6 +5,7 @@ import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.RowCodec;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.state.StateReads;
@@ -85,5 +86,12 @@ public final class WorkerSessions {
         KeyValue own = rowOf(state, nodeId);
         KeyValue latest = own == null ? REMOVED.stored(state, "") : own;
         return seenIndex > 0 && (latest == null || seenIndex >= latest.modifyIndex());
+    }
+
+    /** Whether the node's worker has a handler for any type of task, and the region has the level that tasks need. */
+    public static boolean handlesTasks(StateView view, NodeRow node) {
+        return view.level() >= SpecSettings.HANDLER.field().level()
+                && node.node().attributes().keySet().stream()
+                        .anyMatch(key -> key.startsWith(SpecSettings.HANDLER_ATTRIBUTE_PREFIX));
     }
 }

@@ -252,6 +252,25 @@ final class LostHandlerTest {
         assertEquals(1, new Session(node("n1", 1), "second").runningCount());
     }
 
+    /** After its second loss, a node gets no work for a minute. A collection removes every node that is down. */
+    @Test
+    void itKeepsOnlyItsOwnRoomIfItIsCollectedBeforeItsNodeIsReadyAgain() {
+        Session worker = new Session(node("n1", 4), "first");
+        connected.clear();
+        passSeconds(30);
+        worker.reconnect();
+        cancel(submit(ECHO));
+        AllocationId stubborn = worker.loseLease();
+
+        connected.add(worker);
+        passSeconds(1);
+        collect(stubborn);
+        IntStream.range(0, 5).forEach(_ -> submit(ECHO));
+        passSeconds(70);
+
+        assertEquals(4, worker.runningCount());
+    }
+
     /** A drain has stopped the task, and its next run waits for the handler. The sweep must not be needed. */
     @ParameterizedTest
     @ValueSource(strings = {"report", "down", "disconnected", "new session", "election", "removal"})

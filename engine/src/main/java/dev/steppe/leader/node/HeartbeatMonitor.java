@@ -296,6 +296,9 @@ public final class HeartbeatMonitor {
      * Proposes the next status of a node that sends heartbeats again. The node is ready once it has sent them for long
      * enough, and its client has reported on the allocations that count there. Until then its allocations keep running,
      * but it gets no new allocations.
+     *
+     * <p>A worker with handlers may still run work that was lost, so its node does not stay down meanwhile either. A
+     * collection might remove a node that is down, and with the node the sizes of its lost handlers.
      */
     private void bringBack(NodeLease lease, long nowMs) {
         boolean isUsed = view != null && view.liveCountOn(lease.ordinal) > 0;
@@ -303,12 +306,16 @@ public final class HeartbeatMonitor {
         long readyMs = lease.backMs + Math.max(config.steadyMs(lease.lossCount), syncMs);
         boolean isClosed = view != null && WorkerSessions.isClosed(view, lease.nodeId);
         boolean isReady = readyMs <= nowMs && !isClosed;
-        if (isReady || (isUsed && !lease.isCounted())) {
+        if (isReady || (!lease.isCounted() && (isUsed || (!isClosed && handlesTasks(lease))))) {
             propose(isReady ? NodeStatus.READY : NodeStatus.INITIALIZING, lease);
             lease.returnMs = nowMs + REPEAT_MS;
         } else {
             lease.returnMs = isClosed ? nowMs + REPEAT_MS : readyMs;
         }
+    }
+
+    private boolean handlesTasks(NodeLease lease) {
+        return view != null && lease.hasSession && WorkerSessions.handlesTasks(view, view.nodeAt(lease.ordinal));
     }
 
     /** See {@link HeartbeatConfig#pauseMs}. */

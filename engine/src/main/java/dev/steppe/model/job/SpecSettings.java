@@ -61,6 +61,9 @@ public final class SpecSettings {
             .inPlace()
             .since(4, KEEP_TOPOLOGY);
 
+    /** The prefix of the node attribute by which a worker announces a handler. The handler's name follows. */
+    public static final String HANDLER_ATTRIBUTE_PREFIX = "handler.";
+
     /** The name of the handler that runs the job's only allocation; see {@link Job#hasHandler}. */
     public static final Setting<String> HANDLER = JOB.declare(6, "", SettingType.TEXT, "")
             .spelled("steppe_task_handler")
