@@ -6,7 +6,9 @@ import dev.steppe.api.Work;
 import dev.steppe.api.WorkReport;
 import dev.steppe.api.WorkerSession;
 import dev.steppe.fault.SeededRandom;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import java.lang.System.Logger.Level;
@@ -31,6 +33,7 @@ final class SimWorker implements WorkerSession.Effects {
     private static final long END_JITTER_MS = 20;
 
     private static final long REPEAT_MAX_MS = 30_000;
+    private static final long HANG_CHECK_MS = 10_000;
     private static final long REBOOT_MS = 300;
     /** Of the tasks that may still run when their silent node goes down. */
     private static final int LONG_PERMILLE = 100;
@@ -264,7 +267,11 @@ final class SimWorker implements WorkerSession.Effects {
         tasks.put(work.id(), task);
         long limitMs = task.job().groups().get(0).policies().maxRunDurationMs();
         TaskFate fate = world.course().choose("task of " + task.slot().job().id(), fleet.taskPermille(), TaskFate.ALL);
-        if ((fate == TaskFate.HANGS && limitMs > 0) || task.slot().job().equals(FailoverProbe.JOB.key())) {
+        if (task.slot().job().equals(FailoverProbe.JOB.key())) {
+            return;
+        }
+        if (fate == TaskFate.HANGS && limitMs > 0) {
+            hang(task);
             return;
         }
         long durationMs = random.hits(LONG_PERMILLE) ? random.between(0, 4 * intervalMs) : random.skewed(TASK_MAX_MS);
@@ -280,6 +287,29 @@ final class SimWorker implements WorkerSession.Effects {
                 end(task, fate == TaskFate.FAILS ? "it has failed" : null);
             }
         });
+    }
+
+    /** An update in place may remove the time limit. The task then ends by itself, since nothing else may end it. */
+    private void hang(TaskRecord task) {
+        later(HANG_CHECK_MS, () -> {
+            if (task.isInterrupted()) {
+                return;
+            }
+            if (hasLostItsLimit(task)) {
+                end(task, null);
+            } else {
+                hang(task);
+            }
+        });
+    }
+
+    private boolean hasLostItsLimit(TaskRecord task) {
+        Allocation row = world.view().allocation(task.work().id());
+        JobVersion job = world.view().job(task.slot().job());
+        return row != null
+                && job != null
+                && row.origin().isOf(job)
+                && job.spec().groups().get(0).policies().maxRunDurationMs() == 0;
     }
 
     /** An interrupted task returns normally, like a careless one, within the half interval that it has. */
