@@ -36,7 +36,7 @@ final class Account {
     final AccountId id;
     private final Accounts owner;
     private final Calendar calendar;
-    private final List<Reserved> reserved = new ArrayList<>(); // in the order of their precedences
+    private AccountReservations reservations = AccountReservations.NONE;
     /**
      * The reservations as they count against other jobs. A job that is granted all that it needs keeps only its turn,
      * or it would count twice.
@@ -49,11 +49,6 @@ final class Account {
      * changes.
      */
     private final List<Headroom> headrooms = new ArrayList<>();
-
-    /**
-     * The cached results of {@link #reservedBefore}, which is called again with each change of the usage; look-up only.
-     */
-    private final Map<JobKey, Ahead> aheads = new HashMap<>();
 
     /** The least that any demand needs of this account. */
     private final Usage leastNeed;
@@ -70,8 +65,6 @@ final class Account {
     private long changedIndex;
     /** Whether it may have kept a demand from a node since it last grew. */
     private boolean hasRefused;
-
-    private boolean hasWaitEnded;
 
     /**
      * A reservation.
@@ -107,14 +100,12 @@ final class Account {
         }
 
         /** Whether it keeps from the account all that {@code earlier} did. */
-        private boolean isAsStrictAs(Reserved earlier) {
+        boolean isAsStrictAs(Reserved earlier) {
             return startMs() <= earlier.startMs()
                     && precedence().isAsStrictAs(earlier.precedence())
                     && earlier.claim.amounts().beyond(claim.amounts()).equals(Usage.NONE);
         }
     }
-
-    private record Ahead(Precedence of, Usage sum) {}
 
     private record Headroom(long reservationBits, boolean hasGrants, int priority, QuotaBudget budget) {}
 
@@ -351,7 +342,7 @@ final class Account {
         return old.quota().equals(id.claimName())
                 && !id.partOf(old.need(), old.need().amounts()).equals(Usage.NONE)
                 && old.precedence().binds(waiter.job, waiter.position)
-                && reserved.stream()
+                && reservations.all().stream()
                         .noneMatch(each -> each.claim.needing(each.need).equals(old)
                                 || each.emptied().claim.needing(each.need).equals(old));
     }
@@ -379,14 +370,14 @@ final class Account {
         Usage sum = before == null ? amounts : amounts.plus(before.amounts());
         grants.put(waiter, new QuotaClaim(id.claimName(), precedence, sum));
         findCounted();
-        onChange(reservedBy(waiter) != null && isGrantedAll(waiter));
+        onChange(reservations.of(waiter) != null && isGrantedAll(waiter));
         owner.onClaim(this);
     }
 
     private void findCounted() {
         counted = grants.isEmpty()
-                ? reserved
-                : reserved.stream()
+                ? reservations.all()
+                : reservations.all().stream()
                         .map(each -> isGrantedAll(each.waiter) ? each.emptied() : each)
                         .toList();
     }
@@ -406,108 +397,24 @@ final class Account {
         }
     }
 
-    /** Sets what the waiter holds; null = nothing. */
-    void reserve(Waiter waiter, @Nullable Reserved next) {
-        Reserved before = reservedBy(waiter);
-        if (Objects.equals(before, next)) {
-            return;
-        }
-        hasWaitEnded |= before != null && before.isAwaited && (next == null || !next.isAwaited);
-        boolean isSamePlace = before != null
-                && next != null
-                && before.need.equals(next.need)
-                && before.precedence().equals(next.precedence());
-        if (!isSamePlace) {
-            aheads.values().removeIf(ahead -> isAheadOf(before, ahead.of) || isAheadOf(next, ahead.of));
-        }
-        reserved.removeIf(each -> each.waiter.equals(waiter));
-        if (next != null) {
-            reserved.add(next);
-            reserved.sort(Comparator.comparing(Reserved::precedence, Precedence.ORDER));
-        }
+    AccountReservations reservations() {
+        return reservations;
+    }
+
+    void setReservations(AccountReservations next) {
+        reservations = next;
         findCounted();
-        // With a turn, a new reservation frees its job from those that come after it.
-        onChange(next == null
-                || (before != null && !next.isAsStrictAs(before))
-                || ((before == null || !before.precedence().equals(next.precedence()))
-                        && reserved.stream()
-                                .anyMatch(other -> other.precedence().givesWayTo(next.precedence()))));
+        onChange(false);
         owner.onClaim(this);
-        owner.onReservable(this);
     }
 
-    @Nullable
-    Reserved reservedBy(Waiter waiter) {
-        for (Reserved each : reserved) {
-            if (each.waiter.equals(waiter)) {
-                return each;
-            }
-        }
-        return null;
-    }
-
-    private static boolean isAheadOf(@Nullable Reserved reservation, Precedence other) {
-        return reservation != null && reservation.precedence().isAheadOf(other);
-    }
-
-    /** The reservations in the order of their precedences; read-only. */
-    List<Reserved> reserved() {
-        return reserved;
-    }
-
-    /** All that the holders ahead of {@code precedence} need. */
-    Usage reservedBefore(Precedence precedence) {
-        Ahead known = aheads.get(precedence.job());
-        if (known != null && known.of.equals(precedence)) {
-            return known.sum;
-        }
-        Usage sum = Usage.NONE;
-        for (Reserved other : reserved) {
-            sum = other.precedence().isAheadOf(precedence) ? sum.plus(other.need) : sum;
-        }
-        if (aheads.size() > 2 * reserved.size()) {
-            aheads.clear(); // Most are of jobs that have not got to reserve.
-        }
-        aheads.put(precedence.job(), new Ahead(precedence, sum));
-        return sum;
-    }
-
-    /** The holders ahead of {@code precedence}, the first end first. */
-    List<Reserved> aheadOf(Precedence precedence) {
-        List<Reserved> ahead = new ArrayList<>();
-        for (Reserved other : reserved) {
-            if (other.precedence().isAheadOf(precedence)) {
-                ahead.add(other);
-            }
-        }
-        ahead.sort(Comparator.comparingLong(Reserved::endMs));
-        return ahead;
-    }
-
-    /**
-     * Whether a holder ahead of {@code precedence} waits for room in it, and shares a limited resource with the waiter.
-     */
-    boolean isAwaitedBefore(Waiter waiter, Precedence precedence) {
-        for (Reserved other : reserved) {
-            if (other.isAwaited
-                    && other.precedence().isAheadOf(precedence)
-                    && other.precedence().isAheadOf(waiter.job, waiter.position)
-                    && budgetBeside(used).limitsBoth(other.waiter.partOf(id), waiter.partOf(id))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether a holder has stopped waiting for room in it since the last call. */
-    boolean takeEndOfWait() {
-        boolean hasEnded = hasWaitEnded;
-        hasWaitEnded = false;
-        return hasEnded;
+    /** The new reservations may admit a job that the old reservations have refused. */
+    void onLoosened() {
+        onChange(true);
     }
 
     boolean hasClaims() {
-        return !grants.isEmpty() || !reserved.isEmpty();
+        return !grants.isEmpty() || !reservations.all().isEmpty();
     }
 
     void addClaimsTo(List<QuotaClaim> all) {

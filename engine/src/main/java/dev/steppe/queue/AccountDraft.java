@@ -98,7 +98,7 @@ final class AccountDraft {
     long units() {
         long units = 0;
         for (Part part : parts) {
-            units += 5L * BookingDraft.UNITS_PER_CLAIM + part.account.reserved().size();
+            units += 5L * BookingDraft.UNITS_PER_CLAIM + horizon.reserved().of(part.account).all().size();
         }
         return units;
     }
@@ -143,8 +143,8 @@ final class AccountDraft {
         for (Part part : parts) {
             Account account = part.account;
             Usage need = part.need;
-            Usage ahead = account.reservedBefore(precedence);
-            Usage rise = part.afterMs == 0 ? need : riseOf(part, precedence);
+            Usage ahead = horizon.needAhead(account);
+            Usage rise = part.afterMs == 0 ? need : riseOf(part);
             // Only the first holder counts on an end, or two would count on the same.
             Usage claimed = ahead.equals(Usage.NONE) ? beyondAwaited(account, need, promisedMs) : rise;
             boolean isAwaited = isAwaiting
@@ -173,10 +173,10 @@ final class AccountDraft {
     }
 
     /** Claims add up. After a holder of six licences, a holder of eight therefore claims two. */
-    private static Usage riseOf(Part part, Precedence precedence) {
+    private Usage riseOf(Part part) {
         Usage together = part.need;
         Usage peak = Usage.NONE;
-        for (Account.Reserved other : part.account.aheadOf(precedence)) {
+        for (Account.Reserved other : horizon.holdersAhead(part.account)) {
             together = other.endMs() > part.afterMs ? together.plus(other.need()) : together;
             peak = peak.plus(other.rise());
         }
@@ -204,7 +204,7 @@ final class AccountDraft {
     /** A holder ahead counts as if it had its part from now until its planned end, as on a node. */
     private long startMs(Part part) {
         Account account = part.account;
-        Usage inUse = account.used().plus(account.reservedBefore(horizon.precedence()));
+        Usage inUse = account.used().plus(horizon.needAhead(account));
         if (account.budgetBeside(inUse).fits(part.need)) {
             return horizon.nowMs();
         }
@@ -214,7 +214,7 @@ final class AccountDraft {
         Iterator<Ending> endings =
                 horizon.calendar().outlook(account.id).endings().iterator();
         Iterator<Account.Reserved> holders =
-                account.aheadOf(horizon.precedence()).iterator();
+                horizon.holdersAhead(account).iterator();
         Ending ending = endings.hasNext() ? endings.next() : null;
         Account.Reserved holder = holders.hasNext() ? holders.next() : null;
         for (int count = 0; count < ENDINGS_MAX; count++) {

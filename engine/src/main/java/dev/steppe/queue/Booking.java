@@ -81,6 +81,16 @@ record Booking(Terms terms, Search search, List<NodeBooking> nodes, int count, A
         return search.wantedCount >= 0;
     }
 
+    /** Whether it has nodes or accounts. */
+    boolean holdsAnything() {
+        return count > 0;
+    }
+
+    /** Whether it has slots, and its job has placed nothing since it found them. */
+    boolean goesOn(Waiter waiter) {
+        return holdsAnything() && search.wantedCount == waiter.allocationCount();
+    }
+
     /** A job that waits for its own quota must not keep nodes from others. */
     boolean awaitsAccount() {
         return accounts.isAwaiting();

@@ -4,9 +4,10 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.Precedence;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** A waiter that may reserve, its booking, and the changes that the next {@link SchedulePass} has to see. */
+/** A waiter that may reserve, with its published booking. A {@link SchedulePass} only reads it. */
 final class Candidate {
     /** The order of the queue, without regard to shares. */
     static final Comparator<Candidate> BY_POSITION =
@@ -48,10 +49,6 @@ final class Candidate {
     Booking booking;
 
     Urgency urgency = Urgency.MUST_SEARCH;
-    /** Whether one of its nodes has changed. */
-    boolean isMarked;
-
-    final List<BookingDraft.Placed> placed = new ArrayList<>(0);
 
     Candidate(Waiter waiter, Competitors competitors, long dueMs, long longWaitMs, boolean hasShares) {
         this.waiter = waiter;
@@ -82,14 +79,15 @@ final class Candidate {
         return isDue || isLongWaitingGang || waiter.position.priority() > lowestPriority;
     }
 
-    /** Whether its booking has nodes or accounts. */
-    boolean holdsAnything() {
-        return booking.count() > 0;
-    }
-
-    /** Whether it has placed nothing since it found its slots. */
-    boolean goesOn() {
-        return holdsAnything() && booking.search().wantedCount() == waiter.allocationCount();
+    /** An account for which a holder ahead of {@code precedence} waits, among these reservations; else null. */
+    @Nullable
+    Account awaitedAccount(Precedence precedence, Function<Account, AccountReservations> reservations) {
+        for (Account account : line.accounts) {
+            if (reservations.apply(account).isAwaitedBefore(waiter, precedence, account)) {
+                return account;
+            }
+        }
+        return null;
     }
 
     /** Before its first search, whether one of its accounts is full now. */

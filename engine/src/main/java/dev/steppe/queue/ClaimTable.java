@@ -28,10 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class ClaimTable {
     private static final int BLOCK_NODES = 256;
     private static final NodeClaim[] NO_CLAIMS = new NodeClaim[0];
-    private static final Comparator<Reservation> RESERVATION_ORDER =
-            Comparator.comparing(Reservation::precedence, Precedence.ORDER);
-    private static final Comparator<Reservation> LATEST_END =
-            Comparator.comparingLong(reservation -> -reservation.span().endMs());
 
     private final Int2ObjectHashMap<List<Grant>> grants = new Int2ObjectHashMap<>(); // look-up only
     private final Int2ObjectHashMap<List<Reservation>> reservations = new Int2ObjectHashMap<>(); // look-up only
@@ -223,7 +219,7 @@ final class ClaimTable {
     }
 
     /** Whether {@code later} keeps from the node all that {@code earlier} did. */
-    private static boolean isAsStrict(Reservation later, Reservation earlier) {
+    static boolean isAsStrict(Reservation later, Reservation earlier) {
         return later.startMs() <= earlier.startMs()
                 && later.span().afterMs() <= earlier.span().afterMs()
                 && later.span().endMs() >= earlier.span().endMs()
@@ -321,58 +317,14 @@ final class ClaimTable {
         return reservations.getOrDefault(ordinal, List.of());
     }
 
-    /** The reservations of the node that are ahead of {@code precedence}, the latest end first. */
-    List<Reservation> aheadOf(Precedence precedence, int ordinal) {
-        List<Reservation> all = reservationsOn(ordinal);
-        List<Reservation> ahead = List.of();
-        for (int i = all.size() - 1; i >= 0; i--) {
-            if (all.get(i).precedence().isAheadOf(precedence)) {
-                ahead = ahead.isEmpty() ? new ArrayList<>(i + 1) : ahead;
-                ahead.add(all.get(i));
-            }
-        }
-        if (ahead.size() > 1) {
-            ahead.sort(LATEST_END);
-        }
-        return ahead;
-    }
-
-    /** Sets what {@code job} holds of the node; null = nothing. */
-    void reserve(int ordinal, JobKey job, @Nullable Reservation next) {
-        List<Reservation> after = new ArrayList<>(reservationsOn(ordinal));
-        Reservation before = null;
-        for (int i = after.size() - 1; i >= 0; i--) {
-            before = after.get(i).precedence().job().equals(job) ? after.remove(i) : before;
-        }
-        if (Objects.equals(before, next)) {
-            return;
-        }
-        // With a turn, a new reservation frees its job from those that come after it.
-        boolean mayAdmitMore = next == null
-                || (before != null && !isAsStrict(next, before))
-                || ((before == null || !before.precedence().equals(next.precedence())) && isBeforeAnother(next, after));
-        if (next != null) {
-            after.add(next);
-            after.sort(RESERVATION_ORDER);
-        }
-        if (after.isEmpty()) {
+    /** Replaces the reservations of the node. {@code next} is in {@link Precedence#ORDER}, and never written again. */
+    void setReservations(int ordinal, List<Reservation> next) {
+        if (next.isEmpty()) {
             reservations.remove(ordinal);
         } else {
-            reservations.put(ordinal, List.copyOf(after));
+            reservations.put(ordinal, next);
         }
         changed.set(ordinal);
-        if (mayAdmitMore) {
-            offer(ordinal);
-        }
-    }
-
-    private static boolean isBeforeAnother(Reservation reservation, List<Reservation> others) {
-        for (Reservation other : others) {
-            if (other.precedence().givesWayTo(reservation.precedence())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Whether {@link #snapshot} would differ from the last one. */

@@ -14,7 +14,7 @@ import java.util.Set;
  * Keeps the candidates by their {@link Competitors}, and makes the first few of each the {@link Holders}. Owned by
  * {@link ReservationTracker}.
  */
-final class Contenders implements SchedulePass.Listener {
+final class Contenders {
     /** So many unplaceable jobs try again in one choice. */
     private static final int RETRIES_MAX = 4;
 
@@ -111,29 +111,35 @@ final class Contenders implements SchedulePass.Listener {
         ruledOut.onChange();
     }
 
-    @Override
-    public void onBooked(Candidate holder) {
+    void onFinding(Finding finding) {
+        switch (finding) {
+            case Finding.Booked(Candidate holder) -> onBooked(holder);
+            case Finding.Unplaceable(Candidate candidate, long units) -> onUnplaceable(candidate, units);
+            case Finding.BehindAccount(Candidate candidate) -> onReleased(candidate);
+            case Finding.EndOfWait(Account account) -> onEndOfWait(account);
+        }
+    }
+
+    /** See {@link Finding.Booked}. */
+    void onBooked(Candidate holder) {
         holder.isRetrying = false;
         unsettled.add(holder.competitors);
     }
 
-    @Override
-    public void onUnplaceable(Candidate candidate, long units) {
-        onBehindAccount(candidate);
+    private void onUnplaceable(Candidate candidate, long units) {
+        onReleased(candidate);
         candidate.line.remove(candidate);
         (parts.reader().isPlain(candidate.waiter) ? tooLarge : ruledOut).add(candidate);
         budget.charge(Extra.RETRY, candidate.isRetrying ? units + RETRY_UNITS : 0);
         candidate.isRetrying = true;
     }
 
-    @Override
-    public void onBehindAccount(Candidate candidate) {
+    private void onReleased(Candidate candidate) {
         candidate.competitors.holders.remove(candidate);
         unsettled.add(candidate.competitors);
     }
 
-    /** A holder has stopped waiting for room in the account. */
-    void onEndOfWait(Account account) {
+    private void onEndOfWait(Account account) {
         Set<Competitors> behind = behindAccounts.remove(account);
         if (behind != null) {
             behind.stream().filter(group -> !group.lines().isEmpty()).forEach(unsettled::add);

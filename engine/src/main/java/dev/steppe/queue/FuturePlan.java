@@ -32,7 +32,6 @@ final class FuturePlan {
     private static final int NODE_UNITS = 30;
 
     private final Horizon horizon;
-    private final Precedence precedence;
     private final QueueParts parts;
     private final Waiter waiter;
     private final StateView view;
@@ -72,7 +71,6 @@ final class FuturePlan {
 
     FuturePlan(Horizon horizon) {
         this.horizon = horizon;
-        precedence = horizon.precedence();
         parts = horizon.parts();
         waiter = horizon.waiter();
         view = parts.view();
@@ -114,7 +112,7 @@ final class FuturePlan {
 
     /** An upper bound for {@link #admitted}. */
     private int admittedCount(Account account, int countMax) {
-        Usage ahead = account.reservedBefore(precedence);
+        Usage ahead = horizon.needAhead(account);
         isBehindOthers |= !ahead.equals(Usage.NONE);
         int nowCount = fittingCount(account, account.budgetBeside(account.used().plus(ahead)));
         if (waiter.replaces() || nowCount >= countMax) {
@@ -138,7 +136,7 @@ final class FuturePlan {
 
     /** The slots for which the account has room now, or else the slots for which the waiter awaits the account. */
     private List<Slot> admitted(List<Slot> slots, Account account) {
-        Usage ahead = account.reservedBefore(precedence);
+        Usage ahead = horizon.needAhead(account);
         List<Slot> now = fitting(slots, account, account.used().plus(ahead));
         if (now.size() == slots.size() || (!now.isEmpty() && !takesAllLater())) {
             return now;

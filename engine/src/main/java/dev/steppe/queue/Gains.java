@@ -44,7 +44,7 @@ final class Gains {
         // A single allocation that fits now gets a grant.
         boolean isGranted = booking.count() == 1
                 && startMs <= horizon.nowMs()
-                && horizon.parts().claims().reservationsOn(ordinal).isEmpty();
+                && horizon.reserved().on(ordinal).isEmpty();
         return !isGranted && startMs < booking.times().lastMs();
     }
 

@@ -127,7 +127,7 @@ final class HeirSearch implements Supply {
 
     private boolean isFirstIn(Account account, Demand demand) {
         return demand.equals(index.firstIfAlike(account))
-                && account.reserved().stream()
+                && account.reservations().all().stream()
                         .noneMatch(holder -> holder.waiter().position.isBefore(demand.waiter.position));
     }
 

@@ -54,7 +54,7 @@ final class HolderChoice {
             this.candidate = candidate;
             this.isOnlyDue = isOnlyDue;
             heldThen = heldBy(candidate);
-            NodeAmounts gain = candidate.holdsAnything() ? heldThen.minus(candidate.turnAmounts()) : heldThen;
+            NodeAmounts gain = candidate.booking.holdsAnything() ? heldThen.minus(candidate.turnAmounts()) : heldThen;
             share = arena == null ? 0 : arena.share(candidate.namespace(), gain);
             stepCount++;
         }
@@ -106,7 +106,7 @@ final class HolderChoice {
     /** A candidate that awaits an account takes no place, and holds up its line. */
     private void take(Cursor cursor) {
         Candidate candidate = cursor.candidate;
-        Account account = candidate.booking.holdsNodes() ? null : awaitedAccountOf(candidate);
+        Account account = candidate.booking.holdsNodes() ? null : candidate.awaitedAccount(candidate.booking.precedence(), Account::reservations);
         if (account != null) {
             awaited.add(account);
             return;
@@ -123,18 +123,8 @@ final class HolderChoice {
         advance(candidate, cursor.isOnlyDue);
     }
 
-    /** An account of the candidate for which a holder ahead waits; null if there is none. */
-    static @Nullable Account awaitedAccountOf(Candidate candidate) {
-        for (Account account : candidate.line.accounts) {
-            if (account.isAwaitedBefore(candidate.waiter, candidate.booking.precedence())) {
-                return account;
-            }
-        }
-        return null;
-    }
-
     private boolean mayReserve(Candidate candidate) {
-        return (candidate.outranks(lowestPriority) || rivals.hasTurn(candidate))
+        return (candidate.outranks(lowestPriority) || rivals.hasTurn(candidate, candidate.booking))
                 && (nodeHolderCount < (candidate.isDue ? HOLDERS_WHEN_DUE : HOLDERS)
                         || keepsItsPlace(candidate)
                         || (nodeHolderCount < HOLDERS_FOR_SHARE && rivals.isSmallest(candidate, heldBy(candidate))));
@@ -145,7 +135,7 @@ final class HolderChoice {
      * nodes each time, and small jobs would fill these.
      */
     private boolean keepsItsPlace(Candidate candidate) {
-        return candidate.holdsAnything()
+        return candidate.booking.holdsAnything()
                 && nodeHolderCount - withAccountsCount < HOLDERS
                 && nodeHolderCount < HOLDERS_WHEN_DUE
                 && candidate.line.accounts.isEmpty();

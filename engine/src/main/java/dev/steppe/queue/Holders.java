@@ -4,6 +4,7 @@ import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.claim.Precedence;
 import dev.steppe.claim.RoomHolds.Purpose;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.queue.BookingDraft.Placed;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -17,36 +18,35 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The few waiters that reserve, in their total order, with their bookings and the changes that the next
- * {@link SchedulePass} has to see. An event only marks the holders and nodes that it concerns. Replacing a booking
- * writes its claims, and marks the holders that these concern. Owned by {@link ReservationTracker}.
+ * The few waiters that reserve, in their total order, with their published bookings and the changes that the next
+ * {@link SchedulePass} has to see. An event only marks the holders and nodes that it concerns. Bookings and claims
+ * change only in {@link #publish}. Owned by {@link ReservationTracker}.
  */
-final class Holders implements Iterable<Candidate> {
+final class Holders {
     private final QueueParts parts;
     private final Turns turns;
     private final PlanningBudget budget;
-    private final Consumer<Account> endsOfWaits;
+    private final Consumer<Finding> findings;
     private final TreeSet<Candidate> holders =
             new TreeSet<>(Comparator.comparing(holder -> holder.booking.precedence(), Precedence.ORDER));
     /** The holders that have searched; look-up only. */
     private final Map<JobKey, Candidate> booked = new HashMap<>();
 
-    private final CalendarChanges changes = new CalendarChanges();
+    private CalendarChanges changes = new CalendarChanges();
     private @Nullable List<Booking> bookings; // null after a change
     private boolean isMarked;
 
-    /** {@code endsOfWaits} receives each account in which a holder has stopped waiting for room. */
-    Holders(QueueParts parts, Turns turns, PlanningBudget budget, Consumer<Account> endsOfWaits) {
+    /** {@code findings} receives the findings of each published draft. */
+    Holders(QueueParts parts, Turns turns, PlanningBudget budget, Consumer<Finding> findings) {
         this.parts = parts;
         this.turns = turns;
         this.budget = budget;
-        this.endsOfWaits = endsOfWaits;
+        this.findings = findings;
     }
 
-    /** Visits the holders in their order. After the iterator has removed a holder, call {@link #release}. */
-    @Override
-    public Iterator<Candidate> iterator() {
-        return holders.iterator();
+    /** The holders in their order; read-only. */
+    Iterable<Candidate> inOrder() {
+        return holders;
     }
 
     /** How many holders have searched. */
@@ -54,6 +54,7 @@ final class Holders implements Iterable<Candidate> {
         return booked.size();
     }
 
+    /** Read-only. */
     CalendarChanges changes() {
         return changes;
     }
@@ -85,7 +86,7 @@ final class Holders implements Iterable<Candidate> {
     void resume(Candidate candidate, Booking booking, Urgency urgency) {
         candidate.booking = booking;
         candidate.isHolder = true;
-        candidate.isMarked = true;
+        changes.marked.add(candidate.waiter.job);
         candidate.urgency = urgency;
         candidate.waiter.hasTurn = parts.shares() != null;
         holders.add(candidate);
@@ -97,19 +98,10 @@ final class Holders implements Iterable<Candidate> {
     /** The candidate gives back all that it holds, and is no holder any more. */
     void remove(Candidate candidate) {
         if (candidate.isHolder) {
-            holders.remove(candidate);
-            release(candidate);
+            ScheduleDraft draft = new ScheduleDraft(parts, changes);
+            draft.release(candidate);
+            publish(draft);
         }
-    }
-
-    /** Gives back all that the candidate holds, after it has left the order. */
-    void release(Candidate candidate) {
-        publish(candidate, Booking.none(candidate.withoutTurn(parts.shares() != null)));
-        candidate.isHolder = false;
-        candidate.waiter.hasTurn = false;
-        candidate.urgency = Urgency.MUST_SEARCH;
-        candidate.placed.clear();
-        isMarked = true; // Its place is free.
     }
 
     boolean isEmpty() {
@@ -147,16 +139,19 @@ final class Holders implements Iterable<Candidate> {
 
     /** These ordinals mean other nodes in the current view, or none. A holder keeps the nodes that still exist. */
     void onRenumbering(BitSet ordinals) {
+        ScheduleDraft draft = new ScheduleDraft(parts, changes);
         for (Candidate holder : holders) {
-            if (holder.booking.nodes().stream().anyMatch(node -> ordinals.get(node.ordinal()))
-                    || holder.placed.stream().anyMatch(placed -> ordinals.get(placed.ordinal()))) {
-                publish(holder, holder.booking.carriedInto(parts.view()));
-                holder.booking.nodes().forEach(node -> changes.nodes.set(node.ordinal()));
-                holder.placed.removeIf(placed -> ordinals.get(placed.ordinal()));
-                holder.isMarked = true;
-                mark(holder, Urgency.MUST_SEARCH);
+            List<Placed> placed = changes.placed.get(holder.waiter.job);
+            boolean hasLostPlaced = placed != null && placed.removeIf(each -> ordinals.get(each.ordinal()));
+            if (hasLostPlaced || holder.booking.nodes().stream().anyMatch(node -> ordinals.get(node.ordinal()))) {
+                Booking carried = holder.booking.carriedInto(parts.view());
+                draft.book(holder, carried, Urgency.MUST_SEARCH);
+                carried.nodes().forEach(node -> changes.nodes.set(node.ordinal()));
+                changes.marked.add(holder.waiter.job);
+                isMarked = true;
             }
         }
+        publish(draft);
         changes.truncate(parts.view().nodeCount());
     }
 
@@ -175,6 +170,16 @@ final class Holders implements Iterable<Candidate> {
         isMarked = true;
     }
 
+    /** The holder has placed an allocation, which uses up one of its slots. */
+    void onPlaced(Candidate holder, Placed placed) {
+        changes.placed.computeIfAbsent(holder.waiter.job, _ -> new ArrayList<>()).add(placed);
+    }
+
+    /** How many allocations the holder has placed since its booking. */
+    int placedCount(Candidate holder) {
+        return changes.placed.getOrDefault(holder.waiter.job, List.of()).size();
+    }
+
     /** There may be more room than before when all batch work has ended. */
     void onGrowth() {
         changes.hasGrown = true;
@@ -189,11 +194,7 @@ final class Holders implements Iterable<Candidate> {
     }
 
     private void markHoldersOn(int ordinal) {
-        changes.nodes.set(ordinal);
-        List<Reservation> reservations = parts.claims().reservationsOn(ordinal);
-        for (int i = 0; i < reservations.size(); i++) {
-            holderOf(reservations.get(i)).isMarked = true;
-        }
+        changes.markNode(ordinal, parts.claims().reservationsOn(ordinal));
     }
 
     private Candidate holderOf(Reservation reservation) {
@@ -210,92 +211,66 @@ final class Holders implements Iterable<Candidate> {
         }
         List<Precedence> precedences = turns.of(ordered);
         budget.spend(5L * ordered.size());
+        ScheduleDraft draft = new ScheduleDraft(parts, changes);
         for (int i = 0; i < ordered.size(); i++) {
-            Candidate holder = ordered.get(i);
-            Precedence before = holder.booking.precedence();
+            Holder holder = draft.of(ordered.get(i));
+            Precedence before = holder.booking().precedence();
             if (!precedences.get(i).equals(before)) {
-                holders.remove(holder);
-                publish(holder, holder.booking.with(precedences.get(i)));
-                holders.add(holder);
-                holder.isMarked = true;
-                mark(holder, precedences.get(i).turn() < before.turn() ? Urgency.MAY_GAIN : Urgency.NONE);
+                Urgency urgency = precedences.get(i).turn() < before.turn() ? Urgency.MAY_GAIN : Urgency.NONE;
+                draft.book(holder.candidate(), holder.booking().with(precedences.get(i)), holder.urgency().max(urgency));
+                changes.marked.add(before.job());
+                isMarked = true;
             }
         }
+        publish(draft);
     }
 
-    /** Replaces the holder's claims, and marks what that changes for the others. */
-    void publish(Candidate holder, Booking next) {
-        Booking before = holder.booking;
-        JobKey job = holder.waiter.job;
-        holder.booking = next;
-        bookings = null;
-        booked.put(job, holder);
-        int from = 0;
-        for (NodeBooking node : next.nodes()) {
-            for (; from < before.nodes().size() && before.nodes().get(from).ordinal() < node.ordinal(); from++) {
-                claim(job, before.nodes().get(from), before.nodes().get(from).claim(), null);
-            }
-            boolean wasThere =
-                    from < before.nodes().size() && before.nodes().get(from).ordinal() == node.ordinal();
-            claim(job, node, wasThere ? before.nodes().get(from++).claim() : null, node.claim());
+    /** Makes the draft the present schedule: its bookings, its claims and the changes that it has left. */
+    void publish(ScheduleDraft draft) {
+        changes = draft.changes;
+        isMarked |= draft.callsForPass();
+        draft.holders.values().forEach(holder -> publish(holder, !draft.released.contains(holder.candidate())));
+        ReservationDraft reserved = draft.reserved;
+        reserved.nodes.forEachInt(parts.claims()::setReservations);
+        BitSet loosened = reserved.loosenedNodes;
+        for (int ordinal = loosened.nextSetBit(0); ordinal >= 0; ordinal = loosened.nextSetBit(ordinal + 1)) {
+            parts.claims().offer(ordinal);
         }
-        for (NodeBooking node : before.nodes().subList(from, before.nodes().size())) {
-            claim(job, node, node.claim(), null);
-        }
-        if (!next.hasSearched()) {
-            booked.remove(job);
-        }
-
-        List<AccountBooking.Part> claims = next.accounts().parts();
-        for (int i = 0; i < holder.line.accounts.size(); i++) {
-            AccountBooking.Part part = claims.isEmpty() ? null : claims.get(i);
-            holder.line
-                    .accounts
-                    .get(i)
-                    .reserve(holder.waiter, part == null ? null : Account.Reserved.of(holder.waiter, part));
-        }
-        takeChangedAccounts();
-        if (before.count() > 0 && next.count() == 0) {
-            onGivenBack(holder);
-        }
+        reserved.accounts.forEach(Account::setReservations);
+        reserved.loosenedAccounts.forEach(Account::onLoosened);
+        draft.findings.forEach(findings);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Most claims of a booking are those of the previous one.
-    private void claim(JobKey job, NodeBooking node, @Nullable Reservation before, @Nullable Reservation next) {
-        if (before == next || Objects.equals(before, next)) {
+    @SuppressWarnings("ReferenceEquality") // An entry whose urgency has changed keeps its booking.
+    private void publish(Holder entry, boolean isHolder) {
+        Candidate candidate = entry.candidate();
+        candidate.urgency = entry.urgency();
+        if (entry.booking() == candidate.booking) {
             return;
         }
-        parts.claims().reserve(node.ordinal(), job, next);
-        markHoldersOn(node.ordinal());
-        if (before != null
-                && (next == null
-                        || !next.amounts().includes(before.amounts())
-                        || next.span().endMs() < before.span().endMs())) {
-            changes.sooner.set(node.ordinal());
+        boolean moves = Precedence.ORDER.compare(candidate.booking.precedence(), entry.booking().precedence()) != 0;
+        if (moves || !isHolder) {
+            holders.remove(candidate);
         }
-    }
-
-    /**
-     * A holder has given back all its slots, which holders without slots may use. The first such competitor must
-     * search, so that it does not miss the room for lack of budget.
-     */
-    private void onGivenBack(Candidate giver) {
-        changes.hasGrown = true;
-        for (Candidate holder : giver.competitors.holders) {
-            if (holder.isHolder && !holder.holdsAnything() && !holder.equals(giver)) {
-                mark(holder, Urgency.MUST_SEARCH);
-                break;
-            }
+        candidate.booking = entry.booking();
+        candidate.isHolder = isHolder;
+        if (moves && isHolder) {
+            holders.add(candidate);
         }
+        if (candidate.booking.hasSearched()) {
+            booked.put(candidate.waiter.job, candidate);
+        } else {
+            booked.remove(candidate.waiter.job);
+        }
+        candidate.waiter.hasTurn =
+                isHolder && (candidate.waiter.hasTurn || (candidate.booking.hasSearched() && parts.shares() != null));
+        bookings = null;
     }
 
     private void takeChangedAccounts() {
         Accounts accounts = parts.accounts();
         for (Account account = accounts.takeReservable(); account != null; account = accounts.takeReservable()) {
             changes.accounts.add(account);
-            if (account.takeEndOfWait()) {
-                endsOfWaits.accept(account);
-            }
         }
     }
 

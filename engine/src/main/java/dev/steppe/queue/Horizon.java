@@ -27,6 +27,7 @@ import java.util.Set;
  *
  * @param previous the waiter's booking before this one
  * @param unknown what keeps the waiter from slots without a known start
+ * @param reserved the reservations of the running pass
  * @param rivals namespaces that may take back what they free, as that lowers their share; the waiter's is ignored
  */
 record Horizon(
@@ -34,6 +35,7 @@ record Horizon(
         Booking previous,
         Booking.Terms terms,
         UnknownStarts unknown,
+        ReservationDraft reserved,
         Set<String> rivals,
         QueueParts parts,
         long nowMs) {
@@ -68,7 +70,7 @@ record Horizon(
             return this;
         }
         Booking.Terms other = new Booking.Terms(terms.precedence(), terms.reach(), terms.mayFollow(), gainsShare);
-        return new Horizon(waiter, previous, other, unknown, rivals, parts, nowMs);
+        return new Horizon(waiter, previous, other, unknown, reserved, rivals, parts, nowMs);
     }
 
     /** The highest priority that the waiter may evict; less than 1 if it may evict nothing. */
@@ -119,7 +121,7 @@ record Horizon(
     /** When {@code need} is free on the node, and which holders the waiter follows: as few as that time allows. */
     Opening opening(int ordinal, NodeAmounts need) {
         NodeOutlook outlook = outlook(ordinal);
-        List<Reservation> ahead = parts.claims().aheadOf(precedence(), ordinal);
+        List<Reservation> ahead = reserved.aheadOf(precedence(), ordinal);
         List<RoomHolds.OfNode> holds = parts.holdsAgainst(waiter, Purpose.RESERVATION, ordinal);
         // From the latest end backwards, as long as the need fits beside those that end later.
         NodeAmounts beside = NodeAmounts.NONE;
@@ -195,14 +197,24 @@ record Horizon(
                         reach() == Reach.BATCH ? null : ending -> !ending.job().equals(waiter().job) && mayEnd(ending));
     }
 
+    /** All that the holders ahead need of the account. */
+    Usage needAhead(Account account) {
+        return reserved.of(account).needAheadOf(precedence());
+    }
+
+    /** The holders ahead that reserve the account, the first end first. */
+    List<Account.Reserved> holdersAhead(Account account) {
+        return reserved.of(account).aheadOf(precedence());
+    }
+
     /** The lasting usage of the account, plus the needs of the holders ahead that the waiter cannot follow. */
     Usage lastingWithHolders(Account account) {
         Usage sum = lasting(account.id);
-        Usage ahead = account.reservedBefore(precedence());
+        Usage ahead = needAhead(account);
         if (!terms.mayFollow() || ahead.equals(Usage.NONE)) {
             return sum.plus(ahead);
         }
-        for (Account.Reserved other : account.reserved()) {
+        for (Account.Reserved other : reserved.of(account).all()) {
             sum = other.endMs() == Ending.NEVER && other.precedence().isAheadOf(precedence())
                     ? sum.plus(other.need())
                     : sum;

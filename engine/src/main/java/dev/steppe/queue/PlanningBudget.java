@@ -63,6 +63,23 @@ final class PlanningBudget {
         RETRY
     }
 
+    /**
+     * The units that one {@link SchedulePass} may spend. A step may begin below a limit, and end above it.
+     *
+     * @param units the limit of all its work
+     * @param gainUnits the allowance of {@link Extra#GAIN}
+     * @param spareUnits up to this total, searches for a gain need no allowance
+     */
+    record Limits(long units, long gainUnits, long spareUnits) {
+        boolean allowsMore(long spentUnits) {
+            return spentUnits < units;
+        }
+
+        boolean allowsGain(long spentUnits, long spentOnGains) {
+            return allowsMore(spentUnits) && (spentOnGains < gainUnits || spentUnits < spareUnits);
+        }
+    }
+
     private static final class Allowance {
         private long units = ALLOWANCE_MAX;
 
@@ -126,6 +143,10 @@ final class PlanningBudget {
     /** Whether the next step may begin. Its cost is known only afterwards, and may leave a debt. */
     boolean allowsMore() {
         return credit > 0 && cycleLeft > 0;
+    }
+
+    Limits limits() {
+        return new Limits(Math.min(credit, cycleLeft), gains.units, credit - CREDIT_KEPT);
     }
 
     boolean hasHalfOfCycle() {

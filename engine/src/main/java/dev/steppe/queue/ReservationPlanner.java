@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches the slots of one holder: against whom it reserves, for how many allocations, and on which ends it counts.
- * Owned by {@link ReservationTracker}.
+ * Used once.
  *
  * <p>A waiter counts on the end of other jobs' services last: from when it has waited for {@code After}, for ten times
  * as long but at most an hour, and again whenever a service is stopped. System jobs count only as victims. Cores and
@@ -32,40 +32,35 @@ final class ReservationPlanner {
     /** For so long a holder keeps its slots while one of its nodes is away, which is enough for a reboot. */
     static final long NODE_WAIT_MS = 300_000;
 
+    private final SchedulePass.Input input;
     private final QueueParts parts;
     private final Rivals rivals;
-    private final PlanningBudget budget;
-
-    /** The lowest priority that has wanted capacity. Nodes are reserved by priority only against a lower one. */
-    int lowestPriority = Integer.MAX_VALUE;
-
-    /** Log time at which a service was last stopped. */
-    long serviceStopMs;
+    private final ReservationDraft reserved;
+    private final Holder holder;
+    private final Candidate candidate;
+    private final Waiter waiter;
+    private final Booking previous;
+    private final long nowMs;
+    private long units;
 
     /** {@code isBehindOthers}: whether there might be slots but for the holders ahead. */
     private record Found(Horizon horizon, List<Slot> slots, boolean lacksSlots, boolean isBehindOthers) {}
 
-    ReservationPlanner(QueueParts parts, Rivals rivals, PlanningBudget budget) {
-        this.parts = parts;
-        this.rivals = rivals;
-        this.budget = budget;
+    ReservationPlanner(Holder holder, ReservationDraft reserved, SchedulePass.Input input) {
+        this.holder = holder;
+        this.reserved = reserved;
+        this.input = input;
+        parts = input.parts();
+        rivals = input.rivals();
+        nowMs = input.nowMs();
+        candidate = holder.candidate();
+        waiter = holder.waiter();
+        previous = holder.booking();
     }
 
-    QueueParts parts() {
-        return parts;
-    }
-
-    PlanningBudget budget() {
-        return budget;
-    }
-
-    /** The calendar as the holder's present booking sees it. */
-    Horizon horizonOf(Candidate holder, long nowMs) {
-        return horizonOf(holder, holder.booking.terms(), UnknownStarts.NONE, nowMs);
-    }
-
-    private Horizon horizonOf(Candidate holder, Terms terms, UnknownStarts unknown, long nowMs) {
-        return new Horizon(holder.waiter, holder.booking, terms, unknown, rivals.namespaces(), parts, nowMs);
+    /** See {@link PlanningBudget}. */
+    long units() {
+        return units;
     }
 
     /**
@@ -74,71 +69,69 @@ final class ReservationPlanner {
      * @param withUnknownStart the holders ahead that hold nodes without a known start
      */
     @Nullable
-    Booking search(Candidate holder, List<Candidate> withUnknownStart, long nowMs) {
-        Booking previous = holder.booking;
+    Booking search(List<Holder> withUnknownStart) {
         long nodeWaitEndMs = previous.search().isNodeAway() ? previous.search().expiryMs() : nowMs + NODE_WAIT_MS;
-        if (nowMs < nodeWaitEndMs && awaitsNode(holder, nowMs)) {
+        if (nowMs < nodeWaitEndMs && awaitsNode()) {
             return previous.with(previous.search().awaitingNodeUntil(nodeWaitEndMs));
         }
 
         long readBefore = parts.calendar().readCount();
         UnknownStarts unknown =
-                holder.isDue ? UnknownStarts.aheadOf(holder.waiter, withUnknownStart, parts) : UnknownStarts.NONE;
-        budget.spend(holder.isDue && !withUnknownStart.isEmpty() ? parts.view().nodeCount() / 4 : 0);
-        Found found = find(holder, holder.isDue, unknown, nowMs);
+                candidate.isDue ? UnknownStarts.aheadOf(waiter, withUnknownStart, parts) : UnknownStarts.NONE;
+        units += candidate.isDue && !withUnknownStart.isEmpty() ? parts.view().nodeCount() / 4 : 0;
+        Found found = find(candidate.isDue, unknown);
         boolean isBarred = !unknown.isNone() && found.isBehindOthers;
         if (isBarred
                 && found.slots.isEmpty()
-                && (holder.waiter.position.priority() > lowestPriority || rivals.hasTurn(holder))) {
-            found = find(holder, false, UnknownStarts.NONE, nowMs);
+                && (waiter.position.priority() > input.lowestPriority() || rivals.hasTurn(candidate, previous))) {
+            found = find(false, UnknownStarts.NONE);
         }
-        budget.spend(BookingDraft.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
+        units += BookingDraft.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore);
         if (found.slots.isEmpty() && !found.isBehindOthers && !isBarred) {
             return null;
         }
 
         Terms terms = found.horizon.terms();
         Search search = new Search(
-                holder.waiter.allocationCount(),
+                waiter.allocationCount(),
                 found.slots.size(),
                 found.lacksSlots,
                 isBarred ? withUnknownStart.size() : 0,
-                holder.isDue,
-                terms.reach() == Reach.SERVICES ? serviceWaitEndMs(holder) + 1 : Long.MAX_VALUE,
+                candidate.isDue,
+                terms.reach() == Reach.SERVICES ? serviceWaitEndMs() + 1 : Long.MAX_VALUE,
                 false);
         BookingDraft draft = new BookingDraft(found.horizon);
         Booking next = draft.take(found.slots, terms, search, holder.goesOn());
-        budget.spend(draft.units());
+        units += draft.units();
         return next;
     }
 
     /** A job that has waited for long must not start over because a node has missed some heartbeats. */
-    private boolean awaitsNode(Candidate holder, long nowMs) {
-        Booking booking = holder.booking;
-        return nowMs - holder.waiter.sinceMs >= BookingDraft.LONG_WAIT_MS
+    private boolean awaitsNode() {
+        return nowMs - waiter.sinceMs >= BookingDraft.LONG_WAIT_MS
                 && holder.goesOn()
-                && booking.holdsNodes()
-                && booking.count() == booking.search().foundCount()
-                && booking.nodes().stream()
+                && previous.holdsNodes()
+                && previous.count() == previous.search().foundCount()
+                && previous.nodes().stream()
                         .anyMatch(node -> parts.view().nodeAt(node.ordinal()).status() != NodeStatus.READY);
     }
 
     /** Counts on as few kinds of ends as possible. A job below its share first counts only on other namespaces. */
-    private Found find(Candidate holder, boolean byAge, UnknownStarts unknown, long nowMs) {
-        Precedence before = holder.booking.precedence();
+    private Found find(boolean byAge, UnknownStarts unknown) {
+        Precedence before = previous.precedence();
         Precedence precedence =
                 new Precedence(before.job(), before.position(), byAge, before.yieldsTo(), before.turn());
-        boolean mayFollow = holder.outranks(lowestPriority);
-        boolean isBelowShare = rivals.isBelow(holder, NodeAmounts.NONE);
-        int count = turnCount(holder, isBelowShare);
+        boolean mayFollow = candidate.outranks(input.lowestPriority());
+        boolean isBelowShare = rivals.isBelow(candidate, NodeAmounts.NONE);
+        int count = turnCount(isBelowShare);
         Found found = null;
         for (Reach reach : Reach.values()) {
-            if (found != null && (!found.slots.isEmpty() || !mayCountOn(reach, holder, byAge, nowMs))) {
+            if (found != null && (!found.slots.isEmpty() || !mayCountOn(reach, byAge))) {
                 continue;
             }
-            Horizon horizon = horizonOf(holder, new Terms(precedence, reach, mayFollow, false), unknown, nowMs);
+            Horizon horizon = input.horizonOf(holder, new Terms(precedence, reach, mayFollow, false), unknown, reserved);
             found = isBelowShare ? find(horizon.gainingShare(true), count) : null;
-            if (found == null || found.slots.stream().map(Slot::ordinal).noneMatch(nodesForShare(holder)::test)) {
+            if (found == null || found.slots.stream().map(Slot::ordinal).noneMatch(nodesForShare()::test)) {
                 found = find(horizon, count);
             }
         }
@@ -148,7 +141,7 @@ final class ReservationPlanner {
     private Found find(Horizon horizon, int count) {
         FuturePlan plan = new FuturePlan(horizon);
         List<Slot> slots = plan.slots(count);
-        budget.spend(plan.units());
+        units += plan.units();
         return new Found(horizon, slots, plan.lacksSlots(), plan.isBehindOthers());
     }
 
@@ -156,50 +149,49 @@ final class ReservationPlanner {
      * The nodes on which a waiter that gets nothing may still go for a better share. It does not leave its nodes for
      * that, and does not insist on those that it has lost: either way it would start over again and again.
      */
-    private IntPredicate nodesForShare(Candidate holder) {
-        Booking booking = holder.booking;
-        if (!holder.goesOn() || !booking.terms().mayFollow()) {
+    private IntPredicate nodesForShare() {
+        if (!holder.goesOn() || !previous.terms().mayFollow()) {
             return _ -> true;
         }
         StateView view = parts.view();
-        IntPredicate isLost = ordinal -> booking.times().lost().indexOf(ordinal, view) != LostNodes.NEVER_LOST;
-        boolean isFree = booking.heldOrdinals().stream().allMatch(isLost::test);
-        return ordinal -> !isLost.test(ordinal) && (isFree || booking.on(ordinal) != null);
+        IntPredicate isLost = ordinal -> previous.times().lost().indexOf(ordinal, view) != LostNodes.NEVER_LOST;
+        boolean isFree = previous.heldOrdinals().stream().allMatch(isLost::test);
+        return ordinal -> !isLost.test(ordinal) && (isFree || previous.on(ordinal) != null);
     }
 
-    private boolean mayCountOn(Reach reach, Candidate holder, boolean byAge, long nowMs) {
+    private boolean mayCountOn(Reach reach, boolean byAge) {
         return reach == Reach.SERVICES
-                ? byAge && nowMs <= serviceWaitEndMs(holder)
-                : holder.lane.reclaim().priority() != 0;
+                ? byAge && nowMs <= serviceWaitEndMs()
+                : candidate.lane.reclaim().priority() != 0;
     }
 
     /** The log time until which a holder that is due counts on the end of services. */
-    private long serviceWaitEndMs(Candidate holder) {
-        long afterMs = Math.max(1_000, holder.dueMs - holder.waiter.sinceMs);
-        return Math.max(holder.dueMs, serviceStopMs) + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
+    private long serviceWaitEndMs() {
+        long afterMs = Math.max(1_000, candidate.dueMs - waiter.sinceMs);
+        return Math.max(candidate.dueMs, input.serviceStopMs()) + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
     }
 
     /**
      * For how many allocations the holder reserves. With shares, these are the allocations that it gets before another
      * namespace has the turn.
      */
-    private int turnCount(Candidate holder, boolean isBelowShare) {
-        Demand first = holder.waiter.demands.getFirst();
-        int wantedCount = holder.waiter.allocationCount();
+    private int turnCount(boolean isBelowShare) {
+        Demand first = waiter.demands.getFirst();
+        int wantedCount = waiter.allocationCount();
         if (first.isAllAtOnce()) {
             return wantedCount;
         }
         int countMax = Math.min(wantedCount, PlannerConfig.DEFAULT.rowsMax());
         if (!isBelowShare) {
             // It is another's turn, but it still holds against lower priorities.
-            boolean isLowest = holder.waiter.position.priority() <= lowestPriority;
+            boolean isLowest = waiter.position.priority() <= input.lowestPriority();
             return (isLowest && rivals.namespaces().size() > 1) ? 1 : countMax;
         }
         int low = 1;
         int high = countMax;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (rivals.isBelow(holder, first.shareAmounts().times(middle))) {
+            if (rivals.isBelow(candidate, first.shareAmounts().times(middle))) {
                 low = middle + 1;
             } else {
                 high = middle;

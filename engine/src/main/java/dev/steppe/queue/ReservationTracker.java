@@ -10,6 +10,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.queue.PlanningBudget.Extra;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
@@ -32,7 +33,6 @@ final class ReservationTracker {
     private final QueueSettings settings;
     private final QueueParts parts;
     private final Rivals rivals;
-    private final ReservationPlanner planner;
     private final Contenders contenders;
     private final Holders holders;
     private final PlanningBudget budget = new PlanningBudget();
@@ -44,6 +44,10 @@ final class ReservationTracker {
     /** Whether the earlier queue had the same view, and so the same settings and shares. */
     private boolean isCopy;
 
+    /** See {@link SchedulePass.Input}. */
+    private int lowestPriority;
+
+    private long serviceStopMs;
     private SchedulePass.Rest rest = SchedulePass.Rest.NONE;
     /** How many holders the budget lets hold nodes. */
     private int placeCount;
@@ -61,13 +65,12 @@ final class ReservationTracker {
         this.settings = settings;
         this.parts = parts;
         rivals = new Rivals(parts);
-        planner = new ReservationPlanner(parts, rivals, budget);
         contenders = new Contenders(parts, rivals, budget);
-        holders = new Holders(parts, new Turns(parts, rivals), budget, contenders::onEndOfWait);
+        holders = new Holders(parts, new Turns(parts, rivals), budget, contenders::onFinding);
         previous.bookings().forEach(booking -> earlier.put(booking.precedence().job(), booking));
         isCopy = previous.viewIndex() == parts.view().index();
-        planner.lowestPriority = previous.lowestPriority();
-        planner.serviceStopMs = previous.serviceStopMs();
+        lowestPriority = previous.lowestPriority();
+        serviceStopMs = previous.serviceStopMs();
     }
 
     /** Whether {@link #schedule} has other bookings than at its last call. */
@@ -77,7 +80,7 @@ final class ReservationTracker {
 
     /** The schedule after the last {@link #settle}. */
     Schedule schedule() {
-        return new Schedule(parts.view().index(), holders.bookings(), planner.lowestPriority, planner.serviceStopMs);
+        return new Schedule(parts.view().index(), holders.bookings(), lowestPriority, serviceStopMs);
     }
 
     /** The waiter is new, or has new demands. It keeps its booking while it still needs that much. */
@@ -98,7 +101,7 @@ final class ReservationTracker {
         }
         Booking booking = known.booking;
         boolean hasProgressed = booking.search().wantedCount() != waiter.allocationCount();
-        boolean needsLess = waiter.allocationCount() < booking.count() - known.placed.size();
+        boolean needsLess = waiter.allocationCount() < booking.count() - holders.placedCount(known);
         if (needsLess || !parts.reader().isPlain(waiter) || (hasProgressed && rivals.hasShares())) {
             holders.mark(known, Urgency.MUST_SEARCH);
             mustReorder |= hasProgressed && rivals.hasShares();
@@ -171,8 +174,8 @@ final class ReservationTracker {
 
     /** A job of this priority wants capacity. Nodes are reserved by priority only once there is a job to keep off. */
     void notePriority(int priority) {
-        if (priority < planner.lowestPriority) {
-            planner.lowestPriority = priority;
+        if (priority < lowestPriority) {
+            lowestPriority = priority;
             budget.beginAnew();
             contenders.unsettleAll();
             holders.onLowerPriority();
@@ -242,7 +245,7 @@ final class ReservationTracker {
             Candidate own = candidates.get(now.job());
             // If far more allocations wait than it has slots, these take the slots over.
             if (own != null && own.waiter.allocationCount() <= 2 * own.booking.count()) {
-                own.placed.add(new BookingDraft.Placed(ordinal, now.group()));
+                holders.onPlaced(own, new BookingDraft.Placed(ordinal, now.group()));
             }
         }
         if (!hasFreed) {
@@ -261,7 +264,7 @@ final class ReservationTracker {
         }
         if (now.isServerTerminal()
                 && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
-            planner.serviceStopMs = parts.view().logTimeMs();
+            serviceStopMs = parts.view().logTimeMs();
         }
     }
 
@@ -284,14 +287,32 @@ final class ReservationTracker {
         // A search may show that a holder takes no place, or that it does, which calls for another choice.
         do {
             if (!(isTurnOfSearch && rest.hasOpenSearch())) {
-                isTurnOfSearch |= contenders.choose(holders, planner.lowestPriority);
+                isTurnOfSearch |= contenders.choose(holders, lowestPriority);
             }
             if (isPassDue(nowMs)) {
-                SchedulePass pass = new SchedulePass(holders, planner, contenders, placeCount);
-                rest = pass.run(nowMs);
-                isTurnOfSearch &= !pass.hasSearched();
+                pass(nowMs);
             }
         } while (budget.allowsMore() && (contenders.hasBacklog() || isPassDue(nowMs) || contenders.retry()));
+    }
+
+    /** Runs a pass and publishes its draft. After a newcomer has got its turn, the pass runs again in the new order. */
+    private void pass(long nowMs) {
+        SchedulePass.Input input =
+                new SchedulePass.Input(parts, rivals, placeCount, lowestPriority, serviceStopMs, nowMs);
+        holders.beginPass();
+        Candidate newcomer;
+        do {
+            SchedulePass.Result result = SchedulePass.run(input, holders, budget.limits());
+            budget.spend(result.units());
+            budget.charge(Extra.GAIN, result.gainUnits());
+            holders.publish(result.draft());
+            isTurnOfSearch &= !result.hasSearched();
+            rest = result.rest();
+            newcomer = result.newcomer();
+            if (newcomer != null) {
+                holders.reorder(newcomer);
+            }
+        } while (newcomer != null);
     }
 
     /** Whether a pass has work to do. Allocates nothing. */

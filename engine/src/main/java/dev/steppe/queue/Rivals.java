@@ -117,9 +117,9 @@ final class Rivals {
     }
 
     /** Whether its share lets it reserve. A holder goes on until every rival is below it by one allocation. */
-    boolean hasTurn(Candidate candidate) {
+    boolean hasTurn(Candidate candidate, Booking booking) {
         NodeAmounts margin =
-                candidate.holdsAnything() ? candidate.waiter.demands.get(0).shareAmounts() : NodeAmounts.NONE;
+                booking.holdsAnything() ? candidate.waiter.demands.get(0).shareAmounts() : NodeAmounts.NONE;
         return exceeds(candidate, true, margin, NodeAmounts.NONE);
     }
 

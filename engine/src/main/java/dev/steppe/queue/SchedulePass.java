@@ -1,18 +1,20 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.job.JobKey;
+import dev.steppe.queue.BookingDraft.Placed;
 import dev.steppe.queue.PlanningBudget.Extra;
+import dev.steppe.queue.PlanningBudget.Limits;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the next schedule from the calendar, the holders, their previous bookings and a budget. Used once, so
- * nothing but the bookings and its {@link Rest} outlives a pass.
+ * The function that gives the next schedule, from the calendar, the holders in their order, their previous bookings and
+ * a budget. It changes none of them: its {@link Result} is a draft, which the caller publishes.
  *
  * <p><b>The rules.</b> The holders have a total order: by priority, by {@linkplain Turns turn}, then by position. The
  * pass visits them in that order, and a holder sees only the bookings of the holders before it. So no holder waits for
@@ -37,30 +39,49 @@ final class SchedulePass {
     /** So many holders may await accounts. */
     private static final int AWAITING_MAX = 1_024;
 
-    private final QueueParts parts;
-    private final ReservationPlanner planner;
-    private final PlanningBudget budget;
-    private final Listener listener;
-    private final Holders holders;
+    private final Input input;
+    private final Limits limits;
+    private final ScheduleDraft draft;
     private final CalendarChanges changes;
-    private final int placeCount;
+    private final Ahead ahead = new Ahead();
+    private long units;
+    private long gainUnits;
     private boolean hasOpenSearch;
     private boolean hasOpenGain;
     private boolean hasSearched;
-    private long deadlineMs;
-    private long renewalMs;
+    private long deadlineMs = Long.MAX_VALUE;
+    private long renewalMs = Long.MAX_VALUE;
 
-    /** Learns what a pass has found out about a holder, since that may call for other holders. */
-    interface Listener {
-        /** The holder has its first booking, or one that leaves another number of places to its competitors. */
-        void onBooked(Candidate holder);
-
-        /** The candidate is no holder any more, since nothing can come free for it. Its search has cost so much. */
-        void onUnplaceable(Candidate candidate, long units);
-
-        /** The candidate is no holder any more, since a holder ahead awaits its account. */
-        void onBehindAccount(Candidate candidate);
+    /**
+     * The calendar and the terms of a pass.
+     *
+     * @param placeCount how many holders may hold nodes, apart from the {@link #SIDE_PLACES}
+     * @param lowestPriority the lowest priority that has wanted capacity; nodes are reserved by priority only against a
+     *     lower one
+     * @param serviceStopMs the log time at which a service was last stopped
+     */
+    record Input(QueueParts parts, Rivals rivals, int placeCount, int lowestPriority, long serviceStopMs, long nowMs) {
+        /** The calendar as the holder sees it beside these reservations. */
+        Horizon horizonOf(Holder holder, Booking.Terms terms, UnknownStarts unknown, ReservationDraft reserved) {
+            return new Horizon(
+                    holder.waiter(), holder.booking(), terms, unknown, reserved, rivals.namespaces(), parts, nowMs);
+        }
     }
+
+    /**
+     * The next schedule, and its cost.
+     *
+     * @param newcomer the holder at which the pass has stopped, since it needs a turn before it searches; else null
+     * @param units see {@link PlanningBudget}
+     * @param gainUnits the part of the units that the allowance of {@link Extra#GAIN} pays for
+     */
+    record Result(
+            ScheduleDraft draft,
+            Rest rest,
+            @Nullable Candidate newcomer,
+            long units,
+            long gainUnits,
+            boolean hasSearched) {}
 
     /**
      * What a pass leaves to later passes.
@@ -81,156 +102,136 @@ final class SchedulePass {
         }
     }
 
-    /** The holders that one walk has passed. */
+    /** The holders that the pass has visited. */
     private final class Ahead {
-        private final List<Candidate> withUnknownStart = new ArrayList<>();
+        private final List<Holder> withUnknownStart = new ArrayList<>();
         private final Set<Competitors> withNodes = new HashSet<>(); // look-up only
         private int nodeHolderCount;
         private int awaitingCount;
 
         boolean isFull() {
-            return nodeHolderCount >= Math.min(PlanningBudget.HOLDERS_MAX, placeCount + SIDE_PLACES);
+            return nodeHolderCount >= Math.min(PlanningBudget.HOLDERS_MAX, input.placeCount + SIDE_PLACES);
         }
 
         /** A crowd that waits for one pool must not leave the jobs of another without any reservation. */
-        boolean leavePlaceFor(Candidate holder) {
-            return holder.awaitsAccount()
+        boolean leavePlaceFor(Candidate candidate) {
+            return candidate.awaitsAccount()
                     ? awaitingCount < AWAITING_MAX
-                    : nodeHolderCount < placeCount || (!isFull() && !withNodes.contains(holder.competitors));
+                    : nodeHolderCount < input.placeCount || (!isFull() && !withNodes.contains(candidate.competitors));
         }
 
-        void add(Candidate holder) {
-            awaitingCount += holder.booking.awaitsAccount() ? 1 : 0;
-            if (holder.booking.holdsNodes()) {
+        void add(Holder holder) {
+            Booking booking = holder.booking();
+            awaitingCount += booking.awaitsAccount() ? 1 : 0;
+            if (booking.holdsNodes()) {
                 nodeHolderCount++;
-                withNodes.add(holder.competitors);
-                if (holder.booking.hasUnknownStart()) {
+                withNodes.add(holder.candidate().competitors);
+                if (booking.hasUnknownStart()) {
                     withUnknownStart.add(holder);
                 }
             }
+            renewalMs = Math.min(renewalMs, booking.times().renewalMs());
+            deadlineMs = Math.min(deadlineMs, booking.times().expiryMs());
+            if (holder.urgency() != Urgency.MUST_SEARCH) {
+                deadlineMs = Math.min(deadlineMs, booking.search().expiryMs());
+            }
         }
     }
 
-    /** {@code placeCount}: how many holders may hold nodes, apart from the {@link #SIDE_PLACES}. */
-    SchedulePass(Holders holders, ReservationPlanner planner, Listener listener, int placeCount) {
-        this.holders = holders;
-        this.planner = planner;
-        this.listener = listener;
-        this.placeCount = placeCount;
-        changes = holders.changes();
-        parts = planner.parts();
-        budget = planner.budget();
+    private SchedulePass(Input input, CalendarChanges changes, Limits limits) {
+        this.input = input;
+        this.changes = changes;
+        this.limits = limits;
+        draft = new ScheduleDraft(input.parts, changes);
     }
 
-    /** Replaces the bookings that are outdated, as far as the budget allows. */
-    Rest run(long nowMs) {
-        holders.beginPass();
-        for (Candidate newcomer = walk(nowMs); newcomer != null; newcomer = walk(nowMs)) {
-            holders.reorder(newcomer);
-        }
-        changes.clear();
-        return new Rest(hasOpenSearch, hasOpenGain, deadlineMs, renewalMs);
+    /** Drafts new bookings for the holders whose bookings are outdated, as far as the limits allow. */
+    static Result run(Input input, Holders holders, Limits limits) {
+        SchedulePass pass = new SchedulePass(input, holders.changes().copy(), limits);
+        Candidate newcomer = pass.walk(holders.inOrder(), holders.bookedCount());
+        Rest rest = new Rest(pass.hasOpenSearch, pass.hasOpenGain, pass.deadlineMs, pass.renewalMs);
+        return new Result(pass.draft, rest, newcomer, pass.units, pass.gainUnits, pass.hasSearched);
     }
 
-    /** Whether the budget has paid for any search in {@link #run}. */
-    boolean hasSearched() {
-        return hasSearched;
-    }
-
-    /** Returns a holder that needs a turn before it searches; the walk then begins again in the new order. */
-    private @Nullable Candidate walk(long nowMs) {
-        Ahead ahead = new Ahead();
-        int bookedLeft = holders.bookedCount();
-        hasOpenSearch = false;
-        hasOpenGain = false;
-        deadlineMs = Long.MAX_VALUE;
-        renewalMs = Long.MAX_VALUE;
-        for (Iterator<Candidate> each = holders.iterator(); each.hasNext(); ) {
-            if (bookedLeft <= 0 && (ahead.isFull() || (hasOpenSearch && !budget.allowsMore()))) {
+    /** Returns the {@linkplain Result#newcomer newcomer}, if it meets one. */
+    private @Nullable Candidate walk(Iterable<Candidate> holders, int bookedCount) {
+        int bookedLeft = bookedCount;
+        for (Candidate candidate : holders) {
+            if (bookedLeft <= 0 && (ahead.isFull() || (hasOpenSearch && !limits.allowsMore(units)))) {
                 break;
             }
-            Candidate holder = each.next();
-            bookedLeft -= holder.booking.hasSearched() ? 1 : 0;
-            if (!ahead.leavePlaceFor(holder)) {
-                if (holder.holdsAnything()) {
-                    holder.urgency = Urgency.MUST_SEARCH;
-                    holders.publish(holder, Booking.none(holder.booking.precedence()));
+            bookedLeft -= candidate.booking.hasSearched() ? 1 : 0;
+            if (!ahead.leavePlaceFor(candidate)) {
+                if (candidate.booking.holdsAnything()) {
+                    draft.book(candidate, Booking.none(candidate.booking.precedence()), Urgency.MUST_SEARCH);
                 }
                 continue;
             }
-            if (holder.booking.hasSearched()) {
-                follow(holder, ahead, nowMs);
-            }
+            Holder holder = candidate.booking.hasSearched() ? follow(draft.of(candidate)) : draft.of(candidate);
             if (isBehindAccount(holder)) {
-                each.remove();
-                holders.release(holder);
-                listener.onBehindAccount(holder);
-                continue;
-            }
-            if (maySearch(holder)) {
-                if (holder.booking.precedence().turn() == Candidate.LAST_TURN) {
-                    return holder;
-                }
-                long before = budget.spentUnits();
-                if (!search(holder, ahead, nowMs)) {
-                    each.remove();
-                    holders.release(holder);
-                    listener.onUnplaceable(holder, budget.spentUnits() - before);
-                    continue;
-                }
-            }
-            ahead.add(holder);
-            renewalMs = Math.min(renewalMs, holder.booking.times().renewalMs());
-            deadlineMs = Math.min(deadlineMs, holder.booking.times().expiryMs());
-            if (holder.urgency != Urgency.MUST_SEARCH) {
-                deadlineMs = Math.min(deadlineMs, holder.booking.search().expiryMs());
+                draft.release(candidate);
+                draft.findings.add(new Finding.BehindAccount(candidate));
+            } else if (!maySearch(holder)) {
+                ahead.add(holder);
+            } else if (holder.booking().precedence().turn() == Candidate.LAST_TURN) {
+                return candidate;
+            } else {
+                search(holder);
             }
         }
+        changes.clearCalendar();
         return null;
     }
 
-    /** Brings the booking up to date, and notes whether the holder should search. */
-    private void follow(Candidate holder, Ahead ahead, long nowMs) {
-        Booking before = holder.booking;
+    /** The holder with the present times of its slots, and with the urgency of a search. */
+    private Holder follow(Holder holder) {
+        Candidate candidate = holder.candidate();
+        JobKey job = candidate.waiter.job;
+        Booking before = holder.booking();
         boolean isExpired =
-                nowMs >= Math.min(before.times().expiryMs(), before.times().renewalMs());
+                input.nowMs >= Math.min(before.times().expiryMs(), before.times().renewalMs());
         boolean isNarrowed = before.awaitsAccount() && !changes.narrowed.isEmpty();
-        if (holder.isMarked || isExpired || isNarrowed || !holder.placed.isEmpty() || hasChangedAccount(holder)) {
+        List<Placed> placed = changes.placed.getOrDefault(job, List.of());
+        if (changes.marked.contains(job) || isExpired || isNarrowed || !placed.isEmpty() || hasChangedAccount(holder)) {
             BitSet changed = before.awaitsAccount() ? changes.narrowed : changes.nodes;
-            BookingDraft draft = new BookingDraft(planner.horizonOf(holder, nowMs));
-            holders.publish(
-                    holder, draft.follow(holder.placed, isExpired ? _ -> true : changed::get, changes.busier::get));
-            budget.spend(draft.units());
-            holder.urgency = holder.urgency.max(draft.urgency());
-            holder.placed.clear();
-            holder.isMarked = false;
-            if (before.awaitsAccount() != holder.booking.awaitsAccount()) {
-                listener.onBooked(holder);
+            BookingDraft times = new BookingDraft(horizonOf(holder));
+            Booking next = times.follow(placed, isExpired ? _ -> true : changed::get, changes.busier::get);
+            units += times.units();
+            draft.book(candidate, next, holder.urgency().max(times.urgency()));
+            changes.forget(job);
+            if (before.awaitsAccount() != next.awaitsAccount()) {
+                draft.findings.add(new Finding.Booked(candidate));
             }
         }
-        if (nowMs >= before.search().expiryMs() || before.search().barredBy() > ahead.withUnknownStart.size()) {
-            holder.urgency = Urgency.MUST_SEARCH;
-        } else if (holder.urgency == Urgency.NONE) {
-            holder.urgency = urgencyOfChanges(holder, nowMs);
+        if (input.nowMs >= before.search().expiryMs() || before.search().barredBy() > ahead.withUnknownStart.size()) {
+            draft.urge(candidate, Urgency.MUST_SEARCH);
+        } else if (draft.of(candidate).urgency() == Urgency.NONE) {
+            draft.urge(candidate, urgencyOfChanges(draft.of(candidate)));
         }
+        return draft.of(candidate);
     }
 
-    private boolean hasChangedAccount(Candidate holder) {
-        for (int i = 0; !changes.accounts.isEmpty() && i < holder.line.accounts.size(); i++) {
-            if (changes.accounts.contains(holder.line.accounts.get(i))) {
-                return holder.holdsAnything();
+    private Horizon horizonOf(Holder holder) {
+        return input.horizonOf(holder, holder.booking().terms(), UnknownStarts.NONE, draft.reserved);
+    }
+
+    private boolean hasChangedAccount(Holder holder) {
+        List<Account> accounts = holder.candidate().line.accounts;
+        for (int i = 0; !changes.accounts.isEmpty() && i < accounts.size(); i++) {
+            if (changes.accounts.contains(accounts.get(i))) {
+                return holder.booking().holdsAnything();
             }
         }
         return false;
     }
 
-    private Urgency urgencyOfChanges(Candidate holder, long nowMs) {
-        Booking booking = holder.booking;
+    private Urgency urgencyOfChanges(Holder holder) {
+        Booking booking = holder.booking();
         if (booking.awaitsAccount()) {
             // A job that no node will take must keep neither an account nor its place among the holders.
             IntPredicate isLost = ordinal -> booking.on(ordinal) != null
-                    && (!Gains.suits(ordinal, holder.waiter, parts)
-                            || Gains.lacksPartsOn(ordinal, planner.horizonOf(holder, nowMs)));
+                    && (!Gains.suits(ordinal, holder.waiter(), input.parts)
+                            || Gains.lacksPartsOn(ordinal, horizonOf(holder)));
             return anyOf(changes.narrowed, isLost) ? Urgency.MUST_SEARCH : Urgency.NONE;
         }
         boolean isBarred = booking.search().barredBy() > 0;
@@ -240,8 +241,8 @@ final class SchedulePass {
         if ((booking.count() == 0 && !isBarred) || (changes.sooner.isEmpty() && changes.busier.isEmpty())) {
             return Urgency.NONE;
         }
-        Horizon horizon = planner.horizonOf(holder, nowMs);
-        boolean mayGain = !budget.allowsMore()
+        Horizon horizon = horizonOf(holder);
+        boolean mayGain = !limits.allowsMore(units)
                 || anyOf(changes.sooner, ordinal -> Gains.mayGainFromSooner(ordinal, horizon))
                 || anyOf(changes.busier, ordinal -> Gains.mayGainFromBusier(ordinal, horizon));
         return mayGain ? Urgency.MAY_GAIN : Urgency.NONE;
@@ -249,7 +250,7 @@ final class SchedulePass {
 
     private boolean anyOf(BitSet nodes, IntPredicate test) {
         for (int ordinal = nodes.nextSetBit(0); ordinal >= 0; ordinal = nodes.nextSetBit(ordinal + 1)) {
-            budget.spend(1 + parts.view().liveCountOn(ordinal) / 4);
+            units += 1 + input.parts.view().liveCountOn(ordinal) / 4;
             if (test.test(ordinal)) {
                 return true;
             }
@@ -258,45 +259,44 @@ final class SchedulePass {
     }
 
     /** One waiting holder keeps later jobs from an account; more would only cost searches. */
-    private static boolean isBehindAccount(Candidate holder) {
-        return (holder.urgency == Urgency.MUST_SEARCH || holder.booking.awaitsAccount())
-                && HolderChoice.awaitedAccountOf(holder) != null;
+    private boolean isBehindAccount(Holder holder) {
+        return (holder.urgency() == Urgency.MUST_SEARCH || holder.booking().awaitsAccount())
+                && holder.candidate().awaitedAccount(holder.booking().precedence(), draft.reserved::of) != null;
     }
 
     /** The planner of a woken job is about to change what it needs. */
-    private boolean maySearch(Candidate holder) {
-        if (holder.urgency == Urgency.NONE || (holder.urgency == Urgency.MAY_GAIN && holder.waiter.isWoken)) {
+    private boolean maySearch(Holder holder) {
+        if (holder.urgency() == Urgency.NONE || (holder.urgency() == Urgency.MAY_GAIN && holder.waiter().isWoken)) {
             return false;
         }
-        boolean isRequired = holder.urgency == Urgency.MUST_SEARCH;
-        boolean isAllowed = isRequired ? budget.allowsMore() : budget.allows(Extra.GAIN);
+        boolean isRequired = holder.urgency() == Urgency.MUST_SEARCH;
+        boolean isAllowed = isRequired ? limits.allowsMore(units) : limits.allowsGain(units, gainUnits);
         hasOpenSearch |= isRequired && !isAllowed;
         hasOpenGain |= !isRequired && !isAllowed;
         return isAllowed;
     }
 
-    /** Returns false if nothing can come free for the holder, whatever the jobs ahead hold. */
-    private boolean search(Candidate holder, Ahead ahead, long nowMs) {
-        Booking before = holder.booking;
-        long unitsBefore = budget.spentUnits();
-        Booking next = planner.search(holder, ahead.withUnknownStart, nowMs);
+    /** Books the best slots. Releases the holder if nothing can come free for it, whatever the jobs ahead hold. */
+    private void search(Holder holder) {
+        Candidate candidate = holder.candidate();
+        Booking before = holder.booking();
+        ReservationPlanner planner = new ReservationPlanner(holder, draft.reserved, input);
+        Booking next = planner.search(ahead.withUnknownStart);
         hasSearched = true;
-        if (holder.urgency == Urgency.MAY_GAIN) {
-            budget.charge(Extra.GAIN, budget.spentUnits() - unitsBefore);
-        }
+        units += planner.units();
+        gainUnits += holder.urgency() == Urgency.MAY_GAIN && gainUnits < limits.gainUnits() ? planner.units() : 0;
         if (next == null) {
-            return false;
+            draft.release(candidate);
+            draft.findings.add(new Finding.Unplaceable(candidate, planner.units()));
+            return;
         }
-        holders.publish(holder, next);
-        holder.urgency = Urgency.NONE;
-        holder.isMarked = false;
-        holder.placed.clear();
-        holder.waiter.hasTurn = parts.shares() != null;
+        draft.book(candidate, next, Urgency.NONE);
+        changes.forget(candidate.waiter.job);
         if (!before.hasSearched()
                 || before.awaitsAccount() != next.awaitsAccount()
                 || before.holdsNodes() != next.holdsNodes()) {
-            listener.onBooked(holder);
+            draft.findings.add(new Finding.Booked(candidate));
         }
-        return true;
+        ahead.add(draft.of(candidate));
     }
 }

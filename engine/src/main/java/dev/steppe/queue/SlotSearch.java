@@ -171,7 +171,7 @@ final class SlotSearch {
     private @Nullable Offer offerOf(int ordinal, int number, int lack) {
         units += 1
                 + parts.view().liveCountOn(ordinal) / 8
-                + parts.claims().reservationsOn(ordinal).size();
+                + horizon.reserved().on(ordinal).size();
         NodeAmounts need = needs.amounts()
                 .on(ordinal, parts.view())
                 .times(number)
@@ -214,7 +214,7 @@ final class SlotSearch {
         return parts.calendar().isHeld(ordinal)
                 || !parts.holdsAgainst(demand.waiter, Purpose.RESERVATION, ordinal)
                         .isEmpty()
-                || parts.claims().reservationsOn(ordinal).size() > ahead.size() + ownCount;
+                || horizon.reserved().on(ordinal).size() > ahead.size() + ownCount;
     }
 
     /** The first slot of each feasible node that is large enough. */
@@ -238,7 +238,7 @@ final class SlotSearch {
             if (lack < 0 || !feasibility.meetsRequirements(ordinal)) {
                 continue;
             }
-            List<Reservation> ahead = parts.claims().aheadOf(horizon.precedence(), ordinal);
+            List<Reservation> ahead = horizon.reserved().aheadOf(horizon.precedence(), ordinal);
             if (!ahead.isEmpty()) {
                 reservedCount += reservedCount < count ? slotsAtLast(ordinal, count) : 0;
                 lack = lackBeside(ahead, ordinal);

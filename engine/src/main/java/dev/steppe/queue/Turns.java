@@ -52,7 +52,7 @@ final class Turns {
             SortedSet<String> earlier = before.yieldsTo();
             // A job that has placed something has used its margin.
             boolean hasPlaced =
-                    holder.urgency == Urgency.MUST_SEARCH && holder.booking.hasSearched() && !holder.goesOn();
+                    holder.urgency == Urgency.MUST_SEARCH && holder.booking.hasSearched() && !holder.booking.goesOn(holder.waiter);
             yields.add(
                     earlier == null || hasPlaced
                             ? rivals.yieldsOf(holder)

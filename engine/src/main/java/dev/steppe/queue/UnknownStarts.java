@@ -36,7 +36,7 @@ final class UnknownStarts {
     }
 
     /** Creates the rule for a waiter behind these holders, whose starts are unknown. Visits every node. */
-    static UnknownStarts aheadOf(Waiter waiter, List<Candidate> holders, QueueParts parts) {
+    static UnknownStarts aheadOf(Waiter waiter, List<Holder> holders, QueueParts parts) {
         if (holders.isEmpty()) {
             return NONE;
         }
@@ -50,7 +50,7 @@ final class UnknownStarts {
                 .forEach(suitable::set);
 
         BitSet held = new BitSet();
-        holders.forEach(holder -> holder.booking.nodes().forEach(node -> held.set(node.ordinal())));
+        holders.forEach(holder -> holder.booking().nodes().forEach(node -> held.set(node.ordinal())));
         held.and(suitable);
         if (held.cardinality() * NODES_PER_HELD_NODE < suitable.cardinality()) {
             return NONE;
@@ -58,13 +58,13 @@ final class UnknownStarts {
         return new UnknownStarts(
                 holders.stream()
                         .filter(holder ->
-                                holder.booking.nodes().stream().anyMatch(node -> suitable.get(node.ordinal())))
+                                holder.booking().nodes().stream().anyMatch(node -> suitable.get(node.ordinal())))
                         .limit(RIVALS_MAX)
                         .map(holder -> {
-                            Demand.Needs other = needsOf(holder.waiter);
+                            Demand.Needs other = needsOf(holder.waiter());
                             int count = other.isOnePerNode()
                                     ? 1
-                                    : Math.min(holder.booking.count(), holder.waiter.demands.getFirst().count);
+                                    : Math.min(holder.booking().count(), holder.waiter().demands.getFirst().count);
                             return new Rival(other, count, parts.reader().feasibility(other, view));
                         })
                         .toList(),
