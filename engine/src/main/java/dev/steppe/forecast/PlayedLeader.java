@@ -176,7 +176,7 @@ final class PlayedLeader {
 
     private List<Planned> planLeases() {
         List<Planned> planned = new ArrayList<>();
-        long lastVisitCount = planner.visitedNodeCount() + PlanningOrder.CYCLE_VISITS_MAX;
+        long lastVisitCount = planner.weightedVisitCount() + PlanningOrder.CYCLE_VISITS_MAX;
         Work work = order.begin(planner, view()) ? order.next(planner, view(), true) : null;
         while (work != null) {
             work.claims = claims();
@@ -186,7 +186,7 @@ final class PlayedLeader {
                 case Step.Await _ -> order.stepAside(work);
                 case Step.Conclude end -> respond(work, end);
             }
-            work = planner.visitedNodeCount() < lastVisitCount ? order.next(planner, view(), true) : null;
+            work = planner.weightedVisitCount() < lastVisitCount ? order.next(planner, view(), true) : null;
         }
         return planned;
     }

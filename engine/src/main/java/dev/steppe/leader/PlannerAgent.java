@@ -292,7 +292,7 @@ final class PlannerAgent implements WakeableAgent {
         }
         planner.assign(shard.get());
         long startNs = clock.nanoTime();
-        long startVisitCount = planner.visitedNodeCount();
+        long startVisitCount = planner.weightedVisitCount();
         int sentCount = 0;
         int unsentRowCount = 0;
         for (int count = 0; count < LEASES_MAX; count++) {
@@ -321,7 +321,7 @@ final class PlannerAgent implements WakeableAgent {
             long elapsedNs = clock.nanoTime() - startNs;
             if (elapsedNs >= BUDGET_NS
                     || (elapsedNs == 0
-                            && planner.visitedNodeCount() - startVisitCount >= PlanningOrder.CYCLE_VISITS_MAX)) {
+                            && planner.weightedVisitCount() - startVisitCount >= PlanningOrder.CYCLE_VISITS_MAX)) {
                 isOutOfTime = true;
                 break;
             }

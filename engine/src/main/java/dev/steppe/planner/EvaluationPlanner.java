@@ -238,7 +238,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
             var tools = new TopologySearch.Tools(
                     this, planner.search(), planner.shard(), () -> restart(job), () -> trial(job, wanted));
             domains.choose(wanted, tools, !planner.inFlight().isEmpty());
-            planner.countVisits(domains.visitedCount());
+            planner.countSurveyed(domains.visitedCount());
             restart(job);
         }
     }

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * lack of capacity: a failure, an eviction, or a stop of an allocation that cannot stay on its node.
  */
 public final class Planner {
+    /** A gang's survey assigns the devices of a node or lists its victims, where a search only compares numbers. */
+    private static final int VISITS_PER_SURVEYED_NODE = 16;
+
     private final PlannerConfig config;
     private final List<Scorer> scorers;
     private final PluginChecks checks;
@@ -48,6 +51,7 @@ public final class Planner {
     private @Nullable PreemptionSearch victimSearch; // the preemption part of that search
     private int nodeCountMax; // the largest fleet in any view so far
     private long visitedBefore; // by earlier searches
+    private long surveyedCount;
     private long copiedBefore;
     private final PlansInFlight inFlight = new PlansInFlight();
     private final GrantedNodes grantedNodes = new GrantedNodes();
@@ -290,6 +294,11 @@ public final class Planner {
         return visitedBefore + (search == null ? 0 : search.visitedCount());
     }
 
+    /** The {@linkplain #visitedNodeCount visits}, weighted by their time: a measure of time that needs no clock. */
+    public long weightedVisitCount() {
+        return visitedNodeCount() + (VISITS_PER_SURVEYED_NODE - 1) * surveyedCount;
+    }
+
     /** How often this planner has read a node to follow a new view: the cost of other planners' decisions to it. */
     public long copiedNodeCount() {
         return copiedBefore + (search == null ? 0 : search.copiedCount());
@@ -328,9 +337,10 @@ public final class Planner {
         return search();
     }
 
-    /** Adds nodes that the current attempt has visited outside the search to the count of visits. */
-    void countVisits(long count) {
+    /** Counts the nodes that a {@link TopologySearch} has visited outside the search. */
+    void countSurveyed(long count) {
         visitedBefore += count;
+        surveyedCount += count;
     }
 
     /** The current attempt is not sure; see {@link #foundNothingToTake}. */

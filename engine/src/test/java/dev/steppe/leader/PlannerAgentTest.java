@@ -151,11 +151,11 @@ final class PlannerAgentTest {
         assertFalse(planner.isDormant());
     }
 
-    /** A gang with a topology looks at each of the 1,000 nodes. */
+    /** A gang with a topology surveys each of the 100 nodes, which counts as 1,600 visits. */
     @Test
     void endsADutyCycleByTheNodesThatItHasVisitedIfTheClockStandsStill() {
         tickNs = 0;
-        log.write(new Command.RegisterNodes(IntStream.range(0, 1_000)
+        log.write(new Command.RegisterNodes(IntStream.range(0, 100)
                 .mapToObj(i -> Node.of("n" + i, "dc1", new Resources(9_000, 9_000, 9_000)))
                 .toList()));
         Topology near = Topology.require("${node.unique.id}");
@@ -166,7 +166,7 @@ final class PlannerAgentTest {
 
         planner.doWork();
 
-        assertEquals(20, jobsAt("PLANNED").size(), 5);
+        assertEquals(12, jobsAt("PLANNED").size(), 1);
         assertFalse(planner.isDormant());
     }
 

@@ -20,7 +20,7 @@ public final class PlanningOrder<W extends PlanningOrder.Work> {
     /** Leases that a planner holds at a time; one commit takes as long as many small plans. */
     public static final int LEASES_MAX = 256;
 
-    /** Where the clock stands still, a duty cycle starts no further plan after so many visits of nodes. */
+    /** Where the clock stands still, a duty cycle starts no further plan after so many weighted visits. */
     public static final long CYCLE_VISITS_MAX = 20_000;
 
     /** Planning pauses at this many allocations in flight, as each of them is added to every view before planning. */
