@@ -472,7 +472,6 @@ final class CapacityMatcher {
         reservations.notePriority(lowestArrival);
         reservations.settle(nowMs);
         offers.serve(entered, nowMs);
-        entered.clear();
         owners.followAccounts(nowMs);
         Waiter yielding = deadlocks.check(nowMs);
         if (yielding != null) {
@@ -503,7 +502,12 @@ final class CapacityMatcher {
 
     /** Whether the last match has left work to the next duty cycle. */
     boolean hasBacklog() {
-        return isPromotionDue() || reservations.hasBacklog();
+        return isPromotionDue() || reservations.hasBacklog() || hasOpenOffers();
+    }
+
+    /** Whether the last match has left free capacity for the next duty cycle to grant. */
+    boolean hasOpenOffers() {
+        return offers.isUnfinished();
     }
 
     private void wakeWithoutGrants() {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The jobs that wait for capacity, and who gets it next ({@code engine/docs/jobs/queue.md}). Owned by the broker.
  *
- * <p>After {@link #dispatch} no waiter sleeps that could use capacity which no job ahead of it claims. A node is
+ * <p>After a {@linkplain #isUnfinished finished} {@link #dispatch}, no waiter sleeps that could use capacity which no job ahead of it claims. A node is
  * offered to the queue when it gains capacity, when a claim on it ends, and when a new waiter might fit on it. It is
  * granted to the first waiters that fit, as far as it goes, and only these are woken.
  *
@@ -81,6 +81,8 @@ public final class JobQueue {
     private long idleRowCount;
     /** Whether the matcher has yet to read waiters, or to match for the first time. */
     private boolean isIndexing;
+    /** Whether the published claims are those of an earlier matcher. */
+    private boolean hasNewIndex;
 
     /**
      * {@code wake} receives the id of each blocked evaluation that is to be planned, and calls {@link #woken};
@@ -273,7 +275,7 @@ public final class JobQueue {
      * @param isPlanning whether a job has such an evaluation
      */
     public List<Heir> heirsOf(FreedRoom room, int planningPriority, Predicate<JobKey> isPlanning) {
-        if (matcher == null || isIndexing) {
+        if (matcher == null || isUnfinished()) {
             return List.of();
         }
         int openPriority = Math.max(planningPriority, openHeirs.highestPriority());
@@ -363,10 +365,11 @@ public final class JobQueue {
     }
 
     /**
-     * Whether the last {@link #dispatch} has only indexed waiters. Its claims are outdated, so nothing may be planned.
+     * Whether the last {@link #dispatch} has left waiters to index, or capacity to grant. Its claims are outdated then,
+     * so nothing may be planned.
      */
-    public boolean isIndexing() {
-        return isIndexing;
+    public boolean isUnfinished() {
+        return isIndexing || (matcher != null && !isEmpty() && matcher.hasOpenOffers());
     }
 
     /** What the last {@link #dispatch} has returned. */
@@ -429,7 +432,11 @@ public final class JobQueue {
         matcher.onRoomHolds(kept);
         matcher.onExtensions(extendingNamespaces);
         matcher.match(Math.min(lowestArrival, Math.min(extensions.lowestPriority(), holds.lowestPriority())), nowMs);
+        if (matcher.hasOpenOffers()) {
+            return published;
+        }
         if (published == null
+                || hasNewIndex
                 || holds.isOwnView(published)
                 || published.view().index() != current.index()
                 || published.claims().roomHolds() != kept
@@ -438,6 +445,7 @@ public final class JobQueue {
             schedule = pastUse == null ? matcher.schedule() : matcher.schedule().with(pastUse.snapshot());
             published = new QueueView(
                     current, matcher.claims(nowMs).beside(holds.byOrdinal()).beside(kept), schedule);
+            hasNewIndex = false;
         }
         if (!extensions.isEmpty() && !matcher.hasBacklog()) { // Else a reservation may be missing that is due.
             wakeExtensions(published.claims(), nowMs);
@@ -457,7 +465,7 @@ public final class JobQueue {
         }
         next.offerEveryNode();
         next.onHolds(holds.byOrdinal(), holds.ordinals());
-        published = null;
+        hasNewIndex = true;
         endIndexing();
         return true;
     }

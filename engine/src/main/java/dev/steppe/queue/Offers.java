@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
@@ -29,10 +30,19 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, the end of an allocation frees node 3 and a licence. The first demand for node 3 is job B, which
  * needs the licence. But job A is ahead of it and needs the licence too, and fits only on node 7. So node 7 is offered
  * first, A gets the licence, and node 3 goes to the next job that needs none.
+ *
+ * <p>When many nodes come free at once, the work is spread over several duty cycles. The remaining nodes stay offered,
+ * and nothing may be planned until they are served, or a later submission could take their room.
  */
 final class Offers {
     /** Shares of different nodes can order demands in a circle. After so many detours, the node's demand wins. */
     private static final int DETOURS_MAX = 16;
+
+    /** A duty cycle ends its grants after so many visits in the index, which take 5 to 10 ms. */
+    private static final int CYCLE_VISITS_MAX = 5_000;
+
+    /** Waking a job costs as much as so many visits. */
+    private static final int VISITS_PER_WAKING = 8;
 
     private static final int NONE = -1;
 
@@ -46,12 +56,17 @@ final class Offers {
     /** The accounts whose demands may fit on nodes that are not offered. */
     private final Set<Account> unserved = new HashSet<>(); // look-up only
 
-    private final Set<Account> toServe = new LinkedHashSet<>();
+    private final SequencedSet<Account> toServe = new LinkedHashSet<>();
     private long round;
     /** Counts the events that may have added room. While it stays the same, room only shrinks. */
     private long growthCount;
 
     private long nowMs;
+    /** The count of the index's visits at which this duty cycle ends. */
+    private long lastVisitCount;
+
+    private boolean hasGranted;
+    private boolean isUnfinished;
     private int detourCount;
     /** The demand that an account has just found to be its first. */
     private @Nullable Demand chosen;
@@ -72,10 +87,13 @@ final class Offers {
         fleet = new FleetRoom(parts);
     }
 
-    /** Serves the offered nodes, the grown accounts, and the demands that are {@code entered} as first of a shape. */
+    /**
+     * Serves the offered nodes, the grown accounts, and the demands that are {@code entered} as first of a shape.
+     * Removes the demands that it has served from the list.
+     */
     void serve(List<Demand> entered, long newNowMs) {
         Set<Account> grown = parts.accounts().grown();
-        if (!claims.hasOffers() && grown.isEmpty() && entered.isEmpty()) {
+        if (!isUnfinished && !claims.hasOffers() && grown.isEmpty() && entered.isEmpty()) {
             return;
         }
         nowMs = newNowMs;
@@ -83,15 +101,49 @@ final class Offers {
         growthCount++;
         noteGrown();
         entered.forEach(demand -> unserved.addAll(demand.lane.accounts()));
-        serveNodes();
-        serveGrown();
+        lastVisitCount = index.visitedCount() + CYCLE_VISITS_MAX;
+        hasGranted = false;
+        isUnfinished = !(serveOffered() && serveGrown() && serveShapes(entered) && serveGrown());
+        if (!isUnfinished) {
+            entered.clear();
+            unserved.clear();
+        }
+        chosen = null;
+    }
+
+    /** Whether the last {@link #serve} has left work to the next duty cycle. */
+    boolean isUnfinished() {
+        return isUnfinished;
+    }
+
+    private boolean hasVisitsLeft() {
+        return index.visitedCount() < lastVisitCount;
+    }
+
+    /** The search of an account or a shape begins anew in the next cycle, so without a grant it might never end. */
+    private boolean mustPause() {
+        return hasGranted && !hasVisitsLeft();
+    }
+
+    /** Returns false if nodes are left for the next duty cycle. */
+    private boolean serveOffered() {
+        while (hasVisitsLeft() && claims.hasOffers()) {
+            serveNextNode();
+        }
+        return !claims.hasOffers();
+    }
+
+    /** Returns false if demands are left for the next duty cycle. */
+    private boolean serveShapes(List<Demand> entered) {
         entered.sort(Demand.ORDER);
         for (int i = 0; i < entered.size(); i++) { // A job that is woken may let a new leader read another one.
-            serveShapeOf(entered.get(i));
+            if (!serveShapeOf(entered.get(i))) {
+                entered.subList(0, i).clear();
+                return false;
+            }
         }
-        serveGrown();
-        unserved.clear();
-        chosen = null;
+        entered.clear();
+        return true;
     }
 
     /**
@@ -111,20 +163,31 @@ final class Offers {
         }
     }
 
-    private void serveGrown() {
+    /** Returns false if accounts are left for the next duty cycle. */
+    private boolean serveGrown() {
         while (!toServe.isEmpty()) {
-            Account account = toServe.iterator().next();
-            toServe.remove(account);
-            serve(account);
+            Account account = toServe.removeFirst();
+            if (!serve(account)) {
+                toServe.addFirst(account);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Offers the node to the whole queue, and serves the nodes to which that leads. */
+    private void offer(int ordinal) {
+        claims.offer(ordinal);
+        while (claims.hasOffers()) {
+            serveNextNode();
         }
     }
 
-    private void serveNodes() {
-        for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
-            onOffer.accept(ordinal);
-            while (ordinal != NONE && index.mayUse(ordinal)) {
-                ordinal = serve(offeringOf(ordinal));
-            }
+    private void serveNextNode() {
+        int ordinal = claims.nextOffered();
+        onOffer.accept(ordinal);
+        while (ordinal != NONE && index.mayUse(ordinal)) {
+            ordinal = serve(offeringOf(ordinal));
         }
     }
 
@@ -157,6 +220,7 @@ final class Offers {
             }
             if (!demand.waiter.isWoken) {
                 wake.accept(demand.waiter.evalId);
+                lastVisitCount -= VISITS_PER_WAKING;
             }
             noteGrown();
         }
@@ -236,7 +300,8 @@ final class Offers {
         return NONE;
     }
 
-    private void serve(Account account) {
+    /** Returns false if it has paused. */
+    private boolean serve(Account account) {
         BitSet served = new BitSet();
         NodeSet nodes = nodeSet(ordinal -> !served.get(ordinal), true);
         for (Demand first = index.firstOf(account, null, nodes, nowMs);
@@ -244,23 +309,26 @@ final class Offers {
                 first = index.firstOf(account, null, nodes, nowMs)) {
             chosen = first.lane.accounts().size() == 1 && parts.shares() == null ? first : null;
             served.set(nodes.takerOrdinal());
-            claims.offer(nodes.takerOrdinal());
-            serveNodes();
+            offer(nodes.takerOrdinal());
+            if (mustPause()) {
+                return false;
+            }
         }
         if (!toServe.contains(account)) {
             unserved.remove(account);
         }
+        return true;
     }
 
     /**
      * Looks for nodes for a new demand. Its planner may have worked on an older view, or was kept from nodes whose
-     * claims have ended since.
+     * claims have ended since. Returns false if it has paused.
      */
-    private void serveShapeOf(Demand sample) {
+    private boolean serveShapeOf(Demand sample) {
         Demand.Needs needs = Objects.requireNonNull(sample.needs);
         Demand first = admittedLike(sample);
         if (first == null) {
-            return;
+            return true;
         }
         StateView view = parts.view();
         GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
@@ -274,14 +342,17 @@ final class Offers {
                 NodeOffering offering = offeringOf(ordinal);
                 offering.countGrantsBefore(first.waiter);
                 if (offering.takes(first)) {
-                    claims.offer(ordinal);
-                    serveNodes();
+                    offer(ordinal);
+                    if (mustPause()) {
+                        return false;
+                    }
                     first = admittedLike(sample);
                 } else if (fleet.hasRefused(first.waiter)) {
-                    return;
+                    break;
                 }
             }
         }
+        return true;
     }
 
     /**
@@ -329,6 +400,7 @@ final class Offers {
         claims.grant(offering.ordinal(), demand);
         offering.take(demand);
         fleet.onGrant();
+        hasGranted = true;
         demand.ungrantedCount--;
         count(demand, offering.ordinal(), 1);
     }

@@ -250,7 +250,7 @@ public final class EvalBroker {
 
     /** Whether the claims that planners have are outdated, until further calls of {@link #dispatch} renew them. */
     private boolean awaitsClaims() {
-        return queue.isIndexing() || unread.isOutdated();
+        return queue.isUnfinished() || unread.isOutdated();
     }
 
     /** Whether {@link #dispatch} has left work that it would do at once if it were called again. */
@@ -330,7 +330,7 @@ public final class EvalBroker {
         }
     }
 
-    /** Leases the next evaluation from {@code nowMs} on; null if none is ready, or the queue builds its index. */
+    /** Leases the next evaluation from {@code nowMs} on; null if none is ready, or the queue is unfinished. */
     public @Nullable Lease lease(long nowMs) {
         TrackedEvaluation next = awaitsClaims() ? null : ready.poll();
         if (next == null) {

@@ -312,7 +312,7 @@ final class UnreadWaitersTest implements BrokerOutput {
     private void assertSameDispatch() {
         do {
             whole.dispatch(world.nowMs());
-        } while (whole.isIndexing());
+        } while (whole.isUnfinished());
         Claims expected = whole.published().claims();
         Claims claims = dispatch().claims();
         Set<Long> woken = new TreeSet<>();
