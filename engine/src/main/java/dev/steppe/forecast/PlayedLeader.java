@@ -61,10 +61,13 @@ final class PlayedLeader {
     private long lastSequence;
     private long stepCount;
 
-    /** Is notified of the starts and the planning faults of jobs. */
+    /** Is notified of the placements and the planning faults of jobs. */
     interface Listener {
         /** An allocation of the job was placed at this log time. */
-        void onStart(JobKey job, long timeMs);
+        void onPlacement(JobKey job, long timeMs);
+
+        /** Nothing is left to plan on the view, so no plan will evict an allocation before the next event. */
+        void onIdle(StateView idle);
 
         /** Planning the job has thrown an exception. That evaluation plays no more. */
         void onFault(JobKey job);
@@ -133,6 +136,7 @@ final class PlayedLeader {
         if (cycle()) {
             return true;
         }
+        listener.onIdle(view());
         long deadlineMs = Math.min(broker.nextDeadlineMs(), broker.nextQueueDeadlineMs());
         if (shown != null && state.nextEndMs() != PlayedState.NEVER) {
             // After the last end, work without a time limit is the reason of each wait, and may end at any time.
@@ -225,7 +229,7 @@ final class PlayedLeader {
             CommandOutcome.PlanOutcome verdict = entry.plans().get(i);
             if (verdict.placedCount() > 0) {
                 firstEventMs = Math.min(firstEventMs, nowMs);
-                listener.onStart(planned.get(i).plan.job(), nowMs);
+                listener.onPlacement(planned.get(i).plan.job(), nowMs);
             }
             PlanOutcome outcome = verdict.isFull()
                     ? PlanOutcome.FULL

@@ -12,6 +12,7 @@ import dev.steppe.queue.QueueView;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * ({@code engine/docs/jobs/queue.md#expected-start}). Immutable.
  *
  * <p>It copies the work that is under way, lets a {@link PlayedLeader} go on from the leader's schedule, and notes the
- * first placement of each job. A job for which no time limit leaves room gets its reason without a play, so a queue
- * behind services needs no copy.
+ * first placement of each job that is not evicted in the same moment. A job for which no time limit leaves room gets
+ * its reason without a play, so a queue behind services needs no copy.
  *
  * <p>Example: two nodes are busy until 10:00 and 12:00. A gang that needs both waits, and behind it a job of one hour.
  * The play moves the time to 10:00 and reports the first end. The queue backfills the short job, since the gang has
@@ -108,6 +109,9 @@ public final class StartForecast {
         private final Map<JobKey, ExpectedStart> starts = new HashMap<>(); // look-up only
         private final Set<JobKey> playing = new HashSet<>(); // look-up only
         private final Set<JobKey> unanswered = new LinkedHashSet<>();
+        /** The log times at which unanswered jobs were placed since the leader was last idle. */
+        private final Map<JobKey, Long> placedMs = new LinkedHashMap<>();
+
         private int arrivalCount;
         private long firstEventMs = Long.MAX_VALUE;
         private long stepCount;
@@ -163,6 +167,7 @@ public final class StartForecast {
             }
             firstEventMs = leader.firstEventMs();
             if (stepCount >= stepsMax) {
+                onIdle(leader.view());
                 unanswered.clear();
             }
         }
@@ -182,8 +187,20 @@ public final class StartForecast {
         }
 
         @Override
-        public void onStart(JobKey job, long timeMs) {
-            answer(job, ExpectedStart.at(view.timeline().wallMs(timeMs, view.index())));
+        public void onPlacement(JobKey job, long timeMs) {
+            if (unanswered.contains(job)) {
+                placedMs.put(job, timeMs);
+            }
+        }
+
+        @Override
+        public void onIdle(StateView idle) {
+            placedMs.forEach((job, timeMs) -> {
+                if (idle.cursorOfJob(job).hasLive(row -> row.createIndex() > view.index())) {
+                    answer(job, ExpectedStart.at(view.timeline().wallMs(timeMs, view.index())));
+                }
+            });
+            placedMs.clear();
         }
 
         @Override

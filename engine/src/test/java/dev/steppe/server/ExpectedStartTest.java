@@ -11,6 +11,7 @@ import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
@@ -419,6 +420,24 @@ final class ExpectedStartTest {
         submit(gang("gang", 2, WHOLE_NODE, 30).withPriority(90));
 
         assertEquals(Map.of("gang", 20L), expectedMinutes());
+    }
+
+    /** At 10, "low" gets the small node. The gang then evicts "long", whose quota lets "middle" evict "low". */
+    @Test
+    void countsNoPlacementThatIsEvictedAtOnce() {
+        manual.must(engine.setReservation(ReservationConfig.OFF));
+        manual.must(engine.putQuota("team", QuotaLimit.of(QuotaLimit.UNLIMITED, 1_000)));
+        manual.must(engine.assignQuota("team", "team"));
+        manual.allowPreemption();
+        nodes(2);
+        submit(job("a", 1, WHOLE_NODE, 10).withPriority(90), in("team", job("long", 1, WHOLE_NODE, 500)));
+        manual.register(Node.of("small", "dc1", new Resources(4_000, 8_000, 100_000)));
+        Task half = Task.of("run", "exec", 4_000, 1_000);
+        submit(job("b", 1, half, 10).withPriority(90));
+        submit(gang("gang", 2, WHOLE_NODE, 100).withPriority(90), in("team", job("middle", 1, half, 30)));
+        submit(job("low", 1, half, 10).withPriority(10));
+
+        assertEquals(Map.of("gang", 10L, "middle", 10L, "low", 40L), expectedMinutes());
     }
 
     @Test
