@@ -8,6 +8,7 @@ import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -56,11 +57,15 @@ public final class QueueReport {
     private final QueueSettings settings;
     private final QueueOrder order;
     private final AccountReport accounts;
+    private final @Nullable ClaimedRoomReport rooms; // null unless this server leads
 
     /** Finds the expected starts of a report. */
     public interface Forecaster {
         /** The present log time; the time of a view does not advance while nothing is written. */
         long nowMs();
+
+        /** The checks of the planners, with those of an embedder. */
+        PluginChecks checks();
 
         /**
          * Returns the expected start of each job.
@@ -79,6 +84,8 @@ public final class QueueReport {
         settings = QueueSettings.of(view);
         order = QueueOrder.of(settings.policy(), view);
         accounts = new AccountReport(view, leaders == null ? null : leaders.claims(), nowMs);
+        PluginChecks checks = forecaster == null ? PluginChecks.installed() : forecaster.checks();
+        rooms = leaders == null ? null : new ClaimedRoomReport(leaders, checks, nowMs);
     }
 
     /** The queue in {@code view}; {@code leaders} is what the leader shows its planners, null on other servers. */
@@ -238,7 +245,7 @@ public final class QueueReport {
                         ? view.timeline().writtenMs(row.createIndex())
                         : view.timeline().wallMs(since.logTimeMs()),
                 entry.groups().stream().mapToInt(WaitingGroup::count).sum(),
-                new WaitReport(entry, accounts, view).texts(),
+                new WaitReport(entry, accounts, view).texts(rooms),
                 reserved,
                 isOnlyReserved && !view.config().pausesPlanning() ? ExpectedStart.at(reserved.startMs()) : start);
     }

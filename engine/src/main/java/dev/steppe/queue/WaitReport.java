@@ -6,6 +6,7 @@ import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -17,6 +18,7 @@ import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.planner.JobInspection;
 import dev.steppe.planner.KeptTimeLimits;
+import dev.steppe.queue.ClaimedRoomReport.Claimed;
 import dev.steppe.queue.WaitKind.Wait;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the {@linkplain WaitKind waits} of one job in the queue, for its line in a {@link QueueReport}, for its state
  * and for a dry run. Accounts are judged as they are now, since a job is not planned again while one is in its way. For
- * nodes, a blocked evaluation keeps the reasons of its last attempt. Used by one thread.
+ * nodes, a blocked evaluation keeps the reasons of its last attempt, to which the leader adds the claims on room that
+ * has come free since. Used by one thread.
  */
 public final class WaitReport {
     private final QueueEntry entry;
@@ -109,10 +112,10 @@ public final class WaitReport {
                 .orElse(wait);
     }
 
-    /** The texts of the job's waits. Each text completes "the job waits for". */
-    List<String> texts() {
+    /** Each text completes "the job waits for". {@code rooms} is null on a server that does not lead. */
+    List<String> texts(@Nullable ClaimedRoomReport rooms) {
         if (!entry.isGated()) {
-            return waits().stream().map(Wait::text).distinct().toList();
+            return waits(rooms).stream().map(Wait::text).distinct().toList();
         }
         JobGate gate = JobGate.of(view, entry.key());
         return gate.isClosed()
@@ -122,7 +125,7 @@ public final class WaitReport {
                 : List.of(WaitKind.ATTEMPT.alone().text());
     }
 
-    private List<Wait> waits() {
+    private List<Wait> waits(@Nullable ClaimedRoomReport rooms) {
         List<Wait> waits = new ArrayList<>();
         blocked.blockage()
                 .missing()
@@ -133,6 +136,9 @@ public final class WaitReport {
                 .toList();
         addNodes(entry.job, failures, view, waits);
         Collection<Wait> usedUp = accounts.usedUp(entry, blocked);
+        if (rooms != null && usedUp.isEmpty()) {
+            addClaimedRoom(rooms, failures, waits);
+        }
         Collection<Wait> claimed = usedUp.isEmpty() ? claimedAccounts() : List.of();
         waits.addAll(usedUp);
         waits.addAll(claimed);
@@ -145,6 +151,23 @@ public final class WaitReport {
             waits.add((accounts.knowsClaims() ? WaitKind.ANY_NODE : WaitKind.TURN_OR_NODE).alone());
         }
         return waits;
+    }
+
+    /** If every node that suits a job has room by now, the job lacks no resource. A gang may need more than that. */
+    private void addClaimedRoom(ClaimedRoomReport rooms, List<GroupFailure> failures, List<Wait> waits) {
+        boolean lacksResources = entry.job.allAtOnce() || failures.isEmpty();
+        for (GroupFailure failure : failures) {
+            TaskGroup group = entry.job.group(failure.group()).orElse(null);
+            int suitedCount = Math.max(1, failure.nodesEvaluated() - failure.nodesFiltered());
+            Claimed claimed = group == null || failure.exhaustedBy().isEmpty()
+                    ? Claimed.NONE
+                    : rooms.of(entry, group, suitedCount);
+            claimed.kinds().forEach(kind -> waits.add(kind.alone()));
+            lacksResources |= claimed.nodeCount() < suitedCount;
+        }
+        if (!lacksResources) {
+            waits.removeIf(wait -> wait.kind() == WaitKind.RESOURCE);
+        }
     }
 
     private static void addNodes(Job job, List<GroupFailure> failures, StateView view, List<Wait> waits) {

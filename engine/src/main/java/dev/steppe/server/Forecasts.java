@@ -1,5 +1,6 @@
 package dev.steppe.server;
 
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.forecast.StartForecast;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.ExpectedStart;
@@ -24,6 +25,7 @@ final class Forecasts {
     private static final long REUSE_MIN_MS = 1_000;
 
     private final Supplier<Planner> planners;
+    private final PluginChecks checks;
     private @Nullable CachedForecast last;
 
     /**
@@ -32,8 +34,9 @@ final class Forecasts {
      */
     private record CachedForecast(long index, long claimsIndex, long untilMs, StartForecast forecast) {}
 
-    /** {@code planners} supplies a new planner for each forecast. */
-    Forecasts(Supplier<Planner> planners) {
+    /** {@code planners} supplies a new planner with these checks for each forecast. */
+    Forecasts(Supplier<Planner> planners, PluginChecks checks) {
+        this.checks = checks;
         this.planners = planners;
     }
 
@@ -46,6 +49,11 @@ final class Forecasts {
             @Override
             public long nowMs() {
                 return nowMs;
+            }
+
+            @Override
+            public PluginChecks checks() {
+                return checks;
             }
 
             @Override

@@ -133,7 +133,8 @@ public final class RegionServer implements AutoCloseable {
         maxLevel = config.maxLevel();
         entryMaxBytes = config.raft().maxEntryBytes();
         PlannerConfig planning = PlannerConfig.DEFAULT.withEntryBytes(entryMaxBytes);
-        forecasts = new Forecasts(() -> new Planner(planning, ServerWiring.scorers(tuning.environment()), checks));
+        forecasts =
+                new Forecasts(() -> new Planner(planning, ServerWiring.scorers(tuning.environment()), checks), checks);
     }
 
     /**
