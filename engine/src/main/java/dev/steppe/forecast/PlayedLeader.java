@@ -33,8 +33,11 @@ import org.jspecify.annotations.Nullable;
  * view, and their plans share an entry. Owned by a {@link StartForecast}.
  */
 final class PlayedLeader {
-    /** A server applies a plan in the next duty cycle, and its applier answers after the planner's turn in that. */
-    private static final int RESPONSE_CYCLES = 2;
+    /**
+     * A lone server without threads shows a plan to its queue in the next duty cycle, and the planner hears of the
+     * commit so many cycles after the plan. Other leases pass a refused plan meanwhile, and may take its room.
+     */
+    static final int RESPONSE_CYCLES = 4;
 
     // What these cost in steps, besides the nodes and allocations that are read for them.
     private static final int CYCLE_STEPS = 100;
@@ -129,8 +132,8 @@ final class PlayedLeader {
     }
 
     /**
-     * Makes one duty cycle. If that finds no work, it reports the ends that are due, or else moves the time to the next
-     * end or deadline. Returns false if there is none.
+     * Makes one duty cycle. If that finds no work, it reports the starts and ends that are due, or else moves the time
+     * to the next end or deadline. Returns false if there is none.
      */
     boolean advance() {
         if (cycle()) {
@@ -143,7 +146,7 @@ final class PlayedLeader {
             deadlineMs = Math.min(deadlineMs, shown.schedule().renewalMs());
         }
         firstEventMs = Math.min(firstEventMs, Math.min(state.nextEndMs(), deadlineMs));
-        if (state.nextEndMs() <= nowMs) {
+        if (state.reportStarts(nowMs) || state.nextEndMs() <= nowMs) {
             state.endUntil(nowMs);
             commit();
             return true;
@@ -165,6 +168,9 @@ final class PlayedLeader {
             order.add(new Work(Objects.requireNonNull(broker.lease(nowMs)), planner));
         }
         boolean hasWork = leaseCount > 0 || !conclusions.isEmpty() || broker.hasBacklog();
+        if (!judged.isEmpty() && order.isEmpty() && conclusions.isEmpty() && !broker.hasBacklog()) {
+            cycleCount = Math.max(cycleCount, judged.getFirst().dueCycle - 1); // The cycles until then have no work.
+        }
         if (!conclusions.isEmpty()) {
             state.apply(new Command.ConcludeEvaluations(state.term(), conclusions), nowMs);
             conclusions.clear();

@@ -2,9 +2,10 @@ package dev.steppe.forecast;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.forecast.StartForecast.ReportDecider;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.model.config.SchedulerConfig.Preemption;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -33,6 +34,7 @@ final class PlayedState {
 
     private final StateStore store;
     private final EngineFsm fsm;
+    private final ReportDecider decider;
     private final EntryPosition position = new EntryPosition();
     /** Above the term of every allocation, since the ids of new ones have to ascend. */
     private final long term;
@@ -41,16 +43,24 @@ final class PlayedState {
     /** The ordinals of the nodes on which anything ends, the earliest first. */
     private final TreeSet<Integer> byFirstEnd;
 
+    /** Whether waiting jobs may evict. Else it makes no difference whether an allocation was reported. */
+    private final boolean reportsStarts;
+    /** The ordinals of the nodes with new allocations that are still to be reported. */
+    private final BitSet unreported = new BitSet();
+
     private long index;
     private long rowCount;
 
     /** See {@link StateStore#ofWorkUnderWay}. */
-    PlayedState(StateView view, Predicate<Evaluation> isKept) {
+    PlayedState(StateView view, Predicate<Evaluation> isKept, ReportDecider decider) {
+        this.decider = decider;
         store = StateStore.ofWorkUnderWay(view, isKept);
         fsm = new EngineFsm(store, _ -> {});
         AllocationId last = store.tx().lastAllocationId();
         term = last == null ? 1 : last.term() + 1;
         index = view.index();
+        Preemption preemption = view.config().preemption();
+        reportsStarts = preemption.batch() || preemption.service();
         long[] endsMs = new long[view.nodeCount()];
         Arrays.fill(endsMs, NEVER);
         firstEndsMs = endsMs;
@@ -81,16 +91,41 @@ final class PlayedState {
         if (index == view().index()) {
             return false;
         }
+        long indexBefore = view().index();
         fsm.applied(index, nowMs);
         BitSet changed = new BitSet();
         for (AllocationCursor row = view().journal().allocationCursor(); row.next(); ) {
             NodeRow node = view().node(row.nodeId());
             if (node != null) {
                 changed.set(node.ordinal());
+                if (reportsStarts && row.createIndex() > indexBefore) {
+                    unreported.set(node.ordinal());
+                }
             }
         }
         changed.stream().forEach(this::readFirstEnd);
         return true;
+    }
+
+    /**
+     * Reports the new allocations as running, and returns whether there were any. An evicted allocation keeps its
+     * devices and ports until its end only if its client has reported it.
+     */
+    boolean reportStarts(long nowMs) {
+        StateView view = view();
+        unreported.stream().forEach(ordinal -> {
+            List<ReportItem> starts = new ArrayList<>();
+            for (AllocationCursor row = view.liveCursorOn(ordinal); row.next(); rowCount++) {
+                if (row.id().term() == term && row.status().client() == ClientStatus.PENDING) {
+                    starts.add(new ReportItem(row.id(), ClientStatus.RUNNING, Health.UNKNOWN));
+                }
+            }
+            if (!starts.isEmpty()) {
+                report(ordinal, starts, nowMs);
+            }
+        });
+        unreported.clear();
+        return index > view.index();
     }
 
     /** The log time of the next end, which has passed if an allocation is overdue or was stopped; or {@link #NEVER}. */
@@ -98,7 +133,7 @@ final class PlayedState {
         return byFirstEnd.isEmpty() ? NEVER : firstEndsMs[byFirstEnd.first()];
     }
 
-    /** Reports all allocations that end by {@code nowMs}, of which there must be one. */
+    /** Reports all allocations that end by {@code nowMs}. */
     void endUntil(long nowMs) {
         StateView view = view();
         while (nextEndMs() <= nowMs) {
@@ -113,8 +148,14 @@ final class PlayedState {
                     ends.add(endOf(row));
                 }
             }
-            apply(Command.Report.of(new NodeReport(view.nodeAt(ordinal).node().id(), ends)), nowMs);
+            report(ordinal, ends, nowMs);
         }
+    }
+
+    private void report(int ordinal, List<ReportItem> items, long nowMs) {
+        StateView view = view();
+        Command.Report report = Command.Report.of(view.nodeAt(ordinal).node().id(), items);
+        apply(decider.decide(report, view, view.index(), nowMs), nowMs);
     }
 
     private static ReportItem endOf(AllocationCursor row) {

@@ -1,5 +1,6 @@
 package dev.steppe.forecast;
 
+import dev.steppe.command.Command;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.ExpectedStart;
@@ -57,9 +58,18 @@ public final class StartForecast {
      *
      * @param leaders what the leader shows its planners; null on other servers
      * @param planner has the checks and scorers of the server's planners, and has seen no view
+     * @param reports adds the leader's decisions to the reports of the play
      * @param nowMs the present log time; the time of a view does not advance while nothing is written
      */
-    public record Basis(StateView view, @Nullable QueueView leaders, Planner planner, long nowMs) {}
+    public record Basis(
+            StateView view, @Nullable QueueView leaders, Planner planner, ReportDecider reports, long nowMs) {}
+
+    /** Decides like a leader which reports evaluate their job. Apply would otherwise follow the rules of level 4. */
+    @FunctionalInterface
+    public interface ReportDecider {
+        /** The report with the decision on {@code view}, which has all entries up to {@code viewIndex}. */
+        Command decide(Command.Report report, StateView view, long viewIndex, long nowMs);
+    }
 
     private StartForecast(Play play, boolean isComplete) {
         this.isComplete = isComplete;
@@ -154,8 +164,8 @@ public final class StartForecast {
             if (!isOpen(wanted)) {
                 return;
             }
-            PlayedLeader leader = new PlayedLeader(
-                    new PlayedState(view, this::plays), basis.leaders(), basis.planner(), this, basis.nowMs());
+            PlayedState state = new PlayedState(view, this::plays, basis.reports());
+            PlayedLeader leader = new PlayedLeader(state, basis.leaders(), basis.planner(), this, basis.nowMs());
             long stepsMax = view.nodeCount() <= SMALL_FLEET_NODES ? STEPS_MAX : STEPS_MAX / 3;
             while (isOpen(wanted) && stepCount < stepsMax) {
                 if (!leader.advance()) {

@@ -2,6 +2,7 @@ package dev.steppe.server;
 
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.forecast.StartForecast;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.ExpectedStart;
 import dev.steppe.planner.Planner;
@@ -74,9 +75,9 @@ final class Forecasts {
         if (known != null && isCurrent && known.forecast.covers(wanted)) {
             return known.forecast;
         }
+        StartForecast.Basis basis = new StartForecast.Basis(view, leaders, planners.get(), Decisions::of, nowMs);
         // A caller that asks about a second job of the same view is likely to ask about more.
-        StartForecast forecast = StartForecast.of(
-                new StartForecast.Basis(view, leaders, planners.get(), nowMs), jobs, isCurrent ? null : wanted);
+        StartForecast forecast = StartForecast.of(basis, jobs, isCurrent ? null : wanted);
         last = new CachedForecast(
                 view.index(), claimsIndex, Math.max(forecast.validUntilMs(), nowMs + REUSE_MIN_MS), forecast);
         return forecast;

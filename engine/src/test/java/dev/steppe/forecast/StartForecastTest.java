@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.applier.PlanAnswer;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.ReportItem;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -22,9 +26,11 @@ import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.queue.NoStartReasons;
 import dev.steppe.server.SteppedRegion;
+import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -104,18 +110,68 @@ final class StartForecastTest {
     void copiesNeitherEndedJobsNorThoseThatDoNotPlay() {
         nodes(1);
         run(job("ended", 1, 60));
-        Allocation row = region.view().liveAllocationsOn(0).get(0);
-        region.write(Command.Report.of(
-                row.nodeId(),
-                List.of(new ReportItem(row.id(), Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN))));
+        reportFirstAs(Allocation.ClientStatus.COMPLETE);
         run(job("running", 1, 60));
         enqueue(2);
 
-        StateView copy = new PlayedState(region.view(), open -> open.job().equals(waiting.get(0))).view();
+        StateView copy =
+                new PlayedState(region.view(), open -> open.job().equals(waiting.get(0)), Decisions::of).view();
 
         assertEquals(2, copy.jobCount());
         assertNull(copy.job(waiting.get(1)));
         assertEquals(region.view().liveAllocationsOn(0), copy.liveAllocationsOn(0));
+    }
+
+    /** A needless evaluation gives the job a new blocked evaluation, and so another place among the leases. */
+    @Test
+    void evaluatesNoJobForTheEndOfAnEvictedAllocation() {
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        region.write(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, all, false, false, false)));
+        nodes(1);
+        run(job("victim", 1, 60));
+        reportFirstAs(Allocation.ClientStatus.RUNNING);
+        run(job("urgent", 1, 60).withPriority(90));
+        PlayedState state = new PlayedState(region.view(), _ -> true, Decisions::of);
+
+        state.endUntil(region.nowMs());
+
+        assertTrue(state.commit(region.nowMs()));
+        assertEquals(0, state.view().journal().evaluations().length);
+    }
+
+    private void reportFirstAs(Allocation.ClientStatus status) {
+        Allocation row = region.view().liveAllocationsOn(0).get(0);
+        region.write(
+                Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), status, Allocation.Health.UNKNOWN))));
+    }
+
+    @Test
+    void answersAPlanAfterAsManyDutyCyclesAsAServer() throws OperatingFault {
+        List<String> events = new ArrayList<>();
+        ServerWatch watch = new ServerWatch() {
+            @Override
+            public void reached(Station station, JobKey job) {
+                events.add(station.name());
+            }
+
+            @Override
+            public void answered(JobKey job, PlanAnswer response) {
+                events.add("answered");
+            }
+        };
+        try (SteppedRegion watched = SteppedRegion.builder().watch(watch).open()) {
+            watched.write(new Command.RegisterNodes(List.of(Node.of("n", "dc1", new Resources(4_000, 4_000, 10_000)))));
+            watched.append(new Command.Submit(job("job", 1, 60), Command.ANY_INDEX, 0));
+            for (int i = 0; i < 20; i++) {
+                watched.step();
+                events.add("end of cycle");
+            }
+        }
+
+        // The applier answers after the planner's turn, so the planner hears of it one cycle later.
+        List<String> between = events.subList(events.indexOf("PLANNED"), events.indexOf("answered"));
+        assertEquals(PlayedLeader.RESPONSE_CYCLES, Collections.frequency(between, "end of cycle") + 1);
     }
 
     @Test
@@ -149,7 +205,8 @@ final class StartForecastTest {
 
     private StartForecast forecast(StateView view, @Nullable JobKey wanted) {
         Planner planner = new Planner(PlannerConfig.DEFAULT);
-        return StartForecast.of(new StartForecast.Basis(view, null, planner, view.logTimeMs()), waiting, wanted);
+        return StartForecast.of(
+                new StartForecast.Basis(view, null, planner, Decisions::of, view.logTimeMs()), waiting, wanted);
     }
 
     private void nodes(int count) {

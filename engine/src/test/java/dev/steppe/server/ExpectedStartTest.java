@@ -440,6 +440,33 @@ final class ExpectedStartTest {
         assertEquals(Map.of("gang", 10L, "middle", 10L, "low", 40L), expectedMinutes());
     }
 
+    /** The gang starts at 10 and is evicted at 20. Its port is still taken when its other node is handed out. */
+    @Test
+    void knowsThatAnEvictedAllocationKeepsItsPortUntilItEnds() {
+        manual.must(engine.setReservation(ReservationConfig.OFF));
+        manual.allowPreemption();
+        manual.register(Node.of("small", "dc1", new Resources(100, 8_000, 100_000)));
+        submit(job("trigger", 1, SMALL, 20));
+        nodes(2);
+        submit(gang("a", 2, WHOLE_NODE, 10), withPort(gang("gang", 2, WHOLE_NODE, 500)));
+        submit(withPort(job("web", 1, WHOLE_NODE, 10)), job("plain", 1, WHOLE_NODE, 30));
+        submit(job("urgent", 1, WHOLE_NODE, 100).withPriority(90).afterSuccessOf("trigger"));
+
+        assertEquals(Map.of("gang", 10L, "plain", 20L, "web", 50L), expectedMinutes());
+
+        manual.pass(Duration.ofMinutes(10).toMillis());
+        manual.complete("a");
+        manual.start("gang");
+        manual.pass(Duration.ofMinutes(10).toMillis());
+        manual.complete("trigger");
+        assertEquals(1, manual.live("plain").size());
+    }
+
+    private static Job withPort(Job job) {
+        NetworkAsk http = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 80, 0, "", false)));
+        return job.withGroups(List.of(job.groups().get(0).withNeeds(new GroupNeeds(http, List.of(), false, false))));
+    }
+
     @Test
     void describesAGangWithAQuotaThatWaitsBesideItsOwnMembers() {
         nodes(2);
@@ -537,11 +564,8 @@ final class ExpectedStartTest {
     @Test
     void waitsForTheJobThatHasItsStaticPort() {
         nodes(1);
-        NetworkAsk http = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 80, 0, "", false)));
         for (String id : List.of("a", "next", "last")) {
-            Job job = job(id, 1, SMALL, 30);
-            submit(job.withGroups(
-                    List.of(job.groups().get(0).withNeeds(new GroupNeeds(http, List.of(), false, false)))));
+            submit(withPort(job(id, 1, SMALL, 30)));
         }
 
         assertEquals(Map.of("next", 30L, "last", 60L), comeTrue());
