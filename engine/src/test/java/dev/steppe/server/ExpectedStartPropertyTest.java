@@ -18,6 +18,7 @@ import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.ExpectedStart;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.queue.QueueView;
@@ -42,13 +43,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * On random mixes, every waiting job gets an expected start, and starts within a minute of it. Jobs arrive over some
  * hours, so the leader has reservations and past use when the forecast is made. After that nothing arrives, and every
- * allocation runs to its time limit. The parameter is the seed.
+ * allocation runs to its time limit. A second forecast follows some hours later. The parameter is the seed.
  */
 final class ExpectedStartPropertyTest {
     private static final int JOB_COUNT = 60;
     private static final int NODES_PER_RACK = 4;
     /** With an odd seed, arrivals and time limits are whole ticks, so many allocations end together. */
     private static final Duration TICK = Duration.ofMinutes(10);
+
+    private static final List<Integer> PRIORITIES = List.of(30, 50, 50, 50, 50, 50, 50, 70);
+    private static final List<ReservationConfig> RESERVATIONS = List.of(
+            ReservationConfig.OFF,
+            ReservationConfig.BY_PRIORITY,
+            ReservationConfig.after(Duration.ZERO),
+            ReservationConfig.after(Duration.ofHours(2)),
+            ReservationConfig.after(Duration.ofHours(12)));
 
     @AutoClose
     private final ManualEngine manual = new ManualEngine().withPast();
@@ -62,7 +71,10 @@ final class ExpectedStartPropertyTest {
     /** A real leader meets its deadlines on time, so the clock stops at each of them, and at every tick and end. */
     private final TreeSet<Instant> cycles = new TreeSet<>();
 
-    private final Map<JobKey, Instant> nextStarts = new HashMap<>();
+    /** What the forecasts have said of the jobs that have started no allocation since. */
+    private final Map<JobKey, List<ExpectedStart>> expected = new TreeMap<>();
+
+    private final List<String> wrong = new ArrayList<>();
     private boolean hasTicks;
 
     static IntStream seeds() {
@@ -90,31 +102,27 @@ final class ExpectedStartPropertyTest {
         for (int i = 0; i < JOB_COUNT; i++) {
             manual.submit(randomJob("j" + i, random));
             noteDeadlinesOfWait();
-            Instant next = manual.now()
-                    .plus(
-                            hasTicks
-                                    ? TICK.multipliedBy(random.nextInt(4) / 3)
-                                    : Duration.ofSeconds(random.nextInt(300)));
-            cycles.add(next);
-            runUntil(next);
+            runFor(hasTicks ? TICK.multipliedBy(random.nextInt(4) / 3) : Duration.ofSeconds(random.nextInt(300)));
         }
 
-        List<WaitingJob> waiting = engine.queue().jobs();
-        nextStarts.clear();
-        while (!ends.isEmpty() && !waiting.stream().allMatch(job -> nextStarts.containsKey(job.job()))) {
+        int waitingCount = forecast();
+        runFor(TICK.multipliedBy(1 + random.nextInt(60)));
+        forecast();
+        while (!ends.isEmpty() && !expected.isEmpty()) {
             runUntil(ends.firstKey());
         }
 
-        assertTrue(waiting.size() >= JOB_COUNT / 6, () -> "only " + waiting.size() + " jobs have waited");
-        List<String> wrong = new ArrayList<>();
-        for (WaitingJob job : waiting) {
-            Instant real = nextStarts.get(job.job());
-            Instant expected = job.expectedStart().time().orElse(Instant.EPOCH);
-            if (real == null || Duration.between(expected, real).abs().compareTo(Duration.ofMinutes(1)) > 0) {
-                wrong.add(job.job() + " expected " + job.expectedStart() + ", started " + real);
-            }
-        }
+        assertTrue(waitingCount >= JOB_COUNT / 6, () -> "only " + waitingCount + " jobs have waited");
         assertEquals(List.of(), wrong, settings);
+        assertEquals(Map.of(), expected, settings);
+    }
+
+    /** Returns the number of waiting jobs. */
+    private int forecast() {
+        List<WaitingJob> waiting = engine.queue().jobs();
+        waiting.forEach(job ->
+                expected.computeIfAbsent(job.job(), _ -> new ArrayList<>()).add(job.expectedStart()));
+        return waiting.size();
     }
 
     /** Returns the settings for the message of a failure. */
@@ -123,30 +131,37 @@ final class ExpectedStartPropertyTest {
         for (int i = 0; i < 2 * NODES_PER_RACK; i++) {
             manual.register(gpuNode(i));
         }
+        if (random.nextBoolean()) {
+            manual.register(ManualEngine.node("plain").withMeta("rack", "r0"));
+        }
         manual.must(engine.putLimit("seats", 4));
         manual.must(engine.putQuota("half", QuotaLimit.of(32_000, QuotaLimit.UNLIMITED)));
         manual.must(engine.assignQuota("t0", "half"));
+        manual.must(engine.putQuota("gpus", QuotaLimit.NONE.withDevices("gpu", 32)));
+        manual.must(engine.assignQuota("t1", "gpus"));
         boolean hasShares = random.nextInt(3) > 0;
         for (int tenant = 0; hasShares && tenant < 3; tenant++) {
             manual.must(engine.setWeight("t" + tenant, 1 + random.nextInt(3)));
         }
-        ReservationConfig reservation = List.of(
-                        ReservationConfig.OFF,
-                        ReservationConfig.after(Duration.ZERO),
-                        ReservationConfig.after(Duration.ofHours(2)),
-                        ReservationConfig.after(Duration.ofHours(12)))
-                .get(random.nextInt(4));
+        boolean hasDefaults = random.nextInt(4) == 0;
+        ReservationConfig reservation = hasDefaults ? ReservationConfig.DEFAULT : pick(RESERVATIONS, random);
         manual.must(engine.setReservation(reservation));
-        QueuePolicy policy = QueuePolicy.builder()
-                .smallFirst(Duration.ofHours(random.nextInt(4) == 0 ? 6 : 0))
-                .shareHalfLife(Duration.ofHours(random.nextInt(3) * 12L))
-                .build();
+        QueuePolicy policy = hasDefaults
+                ? QueuePolicy.DEFAULT
+                : QueuePolicy.builder()
+                        .smallFirst(Duration.ofHours(random.nextInt(3) * 6L))
+                        .shareHalfLife(Duration.ofHours(random.nextInt(3) * 12L))
+                        .build();
         manual.must(engine.setQueuePolicy(policy));
-        boolean preempts = random.nextInt(5) == 0;
+        boolean preempts = random.nextInt(3) == 0;
         if (preempts) {
             manual.allowPreemption();
         }
         return reservation + ", " + policy + ", shares " + hasShares + ", preemption " + preempts;
+    }
+
+    private static <T> T pick(List<T> choices, Random random) {
+        return choices.get(random.nextInt(choices.size()));
     }
 
     private static Node gpuNode(int number) {
@@ -159,7 +174,7 @@ final class ExpectedStartPropertyTest {
                 .build();
     }
 
-    /** An array or a gang, of whole nodes or of eighths, that fits into a rack, the quota and the limit. */
+    /** An array or a gang, of whole nodes or of eighths, that fits into a rack, the quotas and the limit. */
     private Job randomJob(String id, Random random) {
         int eighths = 1 << random.nextInt(4);
         Task task = Task.of("run", "exec", 1_000 * eighths, 100 + random.nextInt(900 * eighths));
@@ -174,13 +189,20 @@ final class ExpectedStartPropertyTest {
                 : Duration.ofSeconds(1_800 + random.nextInt(21_600));
         job = job.withGroups(List.of(job.groups().get(0).withMaxRunDuration(limit)))
                 .withKey(new JobKey("t" + random.nextInt(3), id))
-                .withPriority(random.nextInt(8) == 0 ? 70 : 50);
+                .withPriority(pick(PRIORITIES, random));
         limits.put(job.key(), limit);
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(6)) {
             case 0 -> job.withAllAtOnce(true);
-            case 1 -> job.withAllAtOnce(true).withTopology(Topology.require("${meta.rack}"));
+            case 1, 2 -> job.withAllAtOnce(true).withTopology(Topology.require("${meta.rack}"));
+            case 3 -> job.withAllAtOnce(true).withTopology(Topology.prefer("${meta.rack}"));
             default -> job;
         };
+    }
+
+    private void runFor(Duration time) {
+        Instant until = manual.now().plus(time);
+        cycles.add(until);
+        runUntil(until);
     }
 
     private void runUntil(Instant until) {
@@ -202,8 +224,9 @@ final class ExpectedStartPropertyTest {
 
     /** For a job that begins to wait now: the times at which it may count as waiting for long, or go by its age. */
     private void noteDeadlinesOfWait() {
-        for (Duration wait : List.of(TICK, Duration.ofHours(2), Duration.ofHours(6), Duration.ofHours(12))) {
-            cycles.add(manual.now().plus(wait));
+        cycles.add(manual.now().plus(TICK));
+        for (int hours : List.of(2, 6, 8, 12)) {
+            cycles.add(manual.now().plus(Duration.ofHours(hours)));
         }
     }
 
@@ -229,7 +252,8 @@ final class ExpectedStartPropertyTest {
 
     private void follow(Allocation row) {
         if (!row.isTerminal() && started.add(row.id())) {
-            nextStarts.putIfAbsent(row.slot().job(), manual.now());
+            checkStartOf(row.slot().job());
+            engine.report(row.nodeId(), List.of(AllocationReport.running(row.id())));
             Instant end = manual.now().plus(limits.get(row.slot().job()));
             ends.computeIfAbsent(end, _ -> new ArrayList<>()).add(row);
             cycles.add(end);
@@ -239,5 +263,15 @@ final class ExpectedStartPropertyTest {
             ends.values().forEach(due -> due.removeIf(other -> other.id().equals(row.id())));
             engine.report(row.nodeId(), List.of(AllocationReport.complete(row.id())));
         }
+    }
+
+    private void checkStartOf(JobKey job) {
+        for (ExpectedStart start : expected.getOrDefault(job, List.of())) {
+            Duration error = Duration.between(start.time().orElse(Instant.EPOCH), manual.now());
+            if (error.abs().compareTo(Duration.ofMinutes(1)) > 0) {
+                wrong.add(job + " expected " + start + ", started " + manual.now());
+            }
+        }
+        expected.remove(job);
     }
 }
