@@ -76,6 +76,15 @@ public final class WaitReport {
 
     /** What a job would wait for whose dry run has these failures. Each text completes "the job waits for". */
     public static List<String> textsOfDryRun(Job job, List<GroupFailure> failures, StateView view) {
+        List<String> awaited = failures.stream()
+                .flatMap(failure -> failure.exhaustedReasons().keySet().stream())
+                .filter(reason -> reason.code() == ReasonCode.GATED)
+                .map(reason -> reason.cause().orElseThrow().text())
+                .distinct()
+                .toList();
+        if (!awaited.isEmpty()) {
+            return awaited; // No node was tried.
+        }
         List<GroupFailure> lacking = failures.stream()
                 .filter(failure -> !KeptTimeLimits.isOnlyReasonOf(failure))
                 .toList();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A job is not planned again for room that is claimed. The queue must still show what a dry run would find. */
+/** The queue and a dry run name the same waits, although a job is not planned again for room that is claimed. */
 final class WaitTextsTest {
     private static final Task WHOLE_NODE = Task.of("run", "exec", 8_000, 1_000);
     private static final Task HALF_NODE = Task.of("run", "exec", 4_000, 1_000);
@@ -98,6 +98,14 @@ final class WaitTextsTest {
         manual.fail("retried");
 
         assertWaits(late, "its turn");
+    }
+
+    @Test
+    void aJobThatAwaitsAnotherWaitsForNoNode() {
+        Job after = job("after", 1, HALF_NODE, 10).afterSuccessOf("a");
+        manual.submit(job("a", 1, HALF_NODE, 10), after);
+
+        assertWaits(after, "the success of job a");
     }
 
     /** Node n0 ends up idle, and reserved for a start in an hour. */
