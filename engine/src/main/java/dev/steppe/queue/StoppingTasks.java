@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * against every job.
  *
  * <p>A task that is preempted or moved has left its room to other work on purpose, so its hold begins only after
- * {@link StartOrder#HANDLER_WAIT_MS}. Until then, reservations count on any handler to return at once.
+ * {@link StartOrder#HANDLER_WAIT_MS}. Until then, reservations count on any handler to return at once. Afterwards they
+ * do not count on its return at all, or they might keep the rest of its node idle for ever.
  *
  * <p>The {@link LostHandlers} of each node hold their room too.
  */
@@ -99,11 +100,11 @@ final class StoppingTasks {
         hasChanged = false;
         nextChangeMs = Long.MAX_VALUE;
         lostByNodeId.forEach((nodeId, amounts) -> byNodeId.computeIfAbsent(nodeId, _ -> new ArrayList<>(1))
-                .add(new RoomHolds.OfNode(LOST, FIRST, amounts, Ending.SOME_TIME)));
+                .add(new RoomHolds.OfNode(LOST, FIRST, amounts, Ending.NEVER)));
         for (StoppingTask task : tasks.values()) {
             long lateMs = task.stoppedMs + StartOrder.HANDLER_WAIT_MS;
             nextChangeMs = nowMs < lateMs ? Math.min(nextChangeMs, lateMs) : nextChangeMs;
-            long endMs = nowMs < lateMs ? task.stoppedMs : Ending.SOME_TIME;
+            long endMs = nowMs < lateMs ? task.stoppedMs : Ending.NEVER;
             if (task.holdsAtOnce || nowMs >= lateMs) {
                 byNodeId.computeIfAbsent(task.nodeId, _ -> new ArrayList<>(1))
                         .add(new RoomHolds.OfNode(task.job, FIRST, task.amounts, endMs));

@@ -212,6 +212,27 @@ final class StubbornHandlerTest {
         assertEquals(List.of(nodeOfSmall), nodesOf(small));
     }
 
+    /** Once the handler has returned, the wide task reserves the node again. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWideTaskKeepsNoCoreIdleBesideIt(boolean isLost) throws InterruptedException {
+        startWorker("n1", 2);
+        TaskId<String> stubborn = runStubborn(ECHO);
+        if (isLost) {
+            manual.must(manual.engine.down("n1"));
+        }
+        cancel(stubborn);
+        submit(ECHO.withPriority(90).withResources(Resources.cores(2).memoryMib(64)), "wide");
+        passMinutes(2);
+
+        assertEquals(State.RUNNING, stateOf(submit(ECHO, "small")));
+
+        TaskId<String> later = submit(ECHO, "later");
+        release();
+        passMinutes(1);
+        assertEquals(State.WAITING, stateOf(later));
+    }
+
     /** The small task that has preempted it is placed at once, and so is the next task in the rest of its room. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
