@@ -57,7 +57,7 @@ final class JobSweep {
     private long passMs;
     private long passIndex;
     private long passRowCount;
-    private boolean hasPlaced; // since the last slice
+    private boolean wasBusy; // with a lease or a hand-over since the last slice
     private @Nullable Claims passClaims;
     /** When a suspect needs the next pass, even if nothing changes. */
     private long firstDueMs = Long.MAX_VALUE;
@@ -87,7 +87,7 @@ final class JobSweep {
 
     /** Notes that a planner has leased an evaluation of the job, which voids an earlier finding. */
     void onLease(JobKey job) {
-        hasPlaced = true;
+        wasBusy = true;
         Suspect suspect = suspects.isEmpty() ? null : suspects.get(job);
         if (suspect != null) {
             suspect.dueMs = UNCONFIRMED;
@@ -96,7 +96,7 @@ final class JobSweep {
 
     /** Notes that freed room was handed on. A region can be as busy with hand-overs as with evaluations. */
     void onHandOver() {
-        hasPlaced = true;
+        wasBusy = true;
     }
 
     /** The slice to examine now; null if none is due. No other follows until it is {@linkplain #judge judged}. */
@@ -112,7 +112,7 @@ final class JobSweep {
         }
         if (nextOrdinal == StateContent.NONE) {
             boolean isQuiet = state.index() == passIndex && claims == passClaims && nowMs < firstDueMs;
-            long periodMs = hasPlaced && isLarge(state) ? BUSY_PAUSE_FACTOR * PASS_MS : PASS_MS;
+            long periodMs = wasBusy && isLarge(state) ? BUSY_PAUSE_FACTOR * PASS_MS : PASS_MS;
             if (nowMs - passMs < (isQuiet ? QUIET_PASS_MS : periodMs) || !state.hasJobs()) {
                 return null;
             }
@@ -140,7 +140,7 @@ final class JobSweep {
     List<Finding> judge(Report report, Predicate<JobKey> isPlanning, long nowMs) {
         open = null;
         nextOrdinal = report.nextOrdinal();
-        busyUntilMs = hasPlaced ? nowMs + BUSY_MS : busyUntilMs;
+        busyUntilMs = wasBusy ? nowMs + BUSY_MS : busyUntilMs;
         boolean isLong =
                 passRowCount > PROMPT_ROWS || isLarge(report.slice().view().uncommitted());
         boolean givesWay = nowMs < busyUntilMs && isLong;
@@ -149,7 +149,7 @@ final class JobSweep {
                 givesWay ? BUSY_PAUSE_FACTOR * Math.max(JobExaminer.SLICE_ROWS, report.rowCount()) : report.rowCount();
         notBeforeMs = nowMs + Math.max(1, (cost + ROWS_PER_MS - 1) / ROWS_PER_MS);
         passRowCount += report.rowCount();
-        hasPlaced = false;
+        wasBusy = false;
         List<Finding> repairs = new ArrayList<>();
         for (Finding finding : report.findings()) {
             Suspect suspect = suspects.computeIfAbsent(finding.job(), _ -> new Suspect());
