@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, gangs A, B and C have two members on a node each, and each loses a node for good. None can replace
  * its member. A fits without C, so C yields. A runs and ends, and then B and C do.
  *
+ * <p>A time limit would end the deadlock too, but only by failing members that were idle until then. So a member counts
+ * as ending only if its limit is at most {@link #WAIT_MS} away.
+ *
  * <p>The check counts amounts, requirements and accounts. A gang that waits for anything else counts as fitting.
  */
 final class GangDeadlocks {
@@ -95,35 +98,50 @@ final class GangDeadlocks {
             }
         }
         due.sort(Waiter.ORDER);
-        Waiter found = due.size() < 2 ? null : new Reduction(due).find();
+        Waiter found = due.size() < 2 ? null : new Reduction(due, nowMs + WAIT_MS).find();
         yielding = found == null ? null : found.job;
         return found;
+    }
+
+    /** What the members of a gang use, unless they soon reach their time limit. The order of the maps has no effect. */
+    private record Members(Int2ObjectHashMap<NodeAmounts> ofNodes, Map<AccountId, Usage> ofAccounts) {
+        Usage partOf(AccountId account) {
+            return ofAccounts.getOrDefault(account, Usage.NONE);
+        }
     }
 
     /** One check. Used once. */
     private final class Reduction {
         private final StateView view = parts.view();
         private final List<Waiter> stuck;
-        /** By job, what the members without a time limit have of each node. Look-up only. */
-        private final Map<JobKey, Int2ObjectHashMap<NodeAmounts>> members = new HashMap<>();
+        /** The members of a stuck gang count as ending only if their time limit is at most this log time. */
+        private final long soonMs;
+        /** The members of the stuck gangs, by job. Its order has no effect. */
+        private final Map<JobKey, Members> members = new HashMap<>();
         /** By ordinal, what is free once all has ended but services and stuck gangs; null until it is read. */
         private final @Nullable NodeAmounts[] rooms = new NodeAmounts[view.nodeCount()];
 
-        Reduction(List<Waiter> inOrder) {
+        Reduction(List<Waiter> inOrder, long soonMs) {
+            this.soonMs = soonMs;
             stuck = inOrder;
-            for (Waiter gang : inOrder) {
-                Int2ObjectHashMap<NodeAmounts> byOrdinal = new Int2ObjectHashMap<>(); // its order has no effect
-                for (AllocationCursor live = view.cursorOfJob(gang.job); live.nextLive(live.position() + 1); ) {
-                    NodeRow node = view.node(live.nodeId());
-                    Ending ending = Ending.of(live, view);
-                    if (node != null && ending.endMs() == Ending.SOME_TIME) {
-                        byOrdinal.merge(node.ordinal(), ending.amounts(), NodeAmounts::plus);
+            inOrder.forEach(gang -> members.put(gang.job, membersOf(gang.job)));
+            members.values().removeIf(ofGang -> ofGang.ofNodes.isEmpty());
+            stuck.removeIf(gang -> !members.containsKey(gang.job));
+        }
+
+        private Members membersOf(JobKey gang) {
+            Members found = new Members(new Int2ObjectHashMap<>(), new HashMap<>());
+            for (AllocationCursor live = view.cursorOfJob(gang); live.nextLive(live.position() + 1); ) {
+                NodeRow node = view.node(live.nodeId());
+                Ending ending = Ending.of(live, view);
+                if (node != null && ending.endMs() > soonMs && ending.endMs() != Ending.NEVER) {
+                    found.ofNodes.merge(node.ordinal(), ending.amounts(), NodeAmounts::plus);
+                    for (AccountId account : AccountId.of(gang.namespace(), live.held().limits(), view)) {
+                        found.ofAccounts.merge(account, ending.partOf(account), Usage::plus);
                     }
                 }
-                members.put(gang.job, byOrdinal);
             }
-            stuck.removeIf(gang -> Objects.requireNonNull(members.get(gang.job)).isEmpty());
-            members.values().removeIf(Map::isEmpty);
+            return found;
         }
 
         @Nullable
@@ -148,7 +166,8 @@ final class GangDeadlocks {
         }
 
         private void end(Waiter gang) {
-            Objects.requireNonNull(members.remove(gang.job)).keySet().forEach(ordinal -> rooms[ordinal] = null);
+            Members ended = Objects.requireNonNull(members.remove(gang.job));
+            ended.ofNodes.keySet().forEach(ordinal -> rooms[ordinal] = null);
         }
 
         private NodeAmounts roomOn(int ordinal) {
@@ -157,8 +176,8 @@ final class GangDeadlocks {
                 room = NodeAmounts.freeOn(ordinal, view);
                 for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
                     Ending ending = Ending.of(live, view);
-                    long lastingMs = members.containsKey(ending.job()) ? Ending.SOME_TIME : Ending.NEVER;
-                    room = ending.endMs() < lastingMs ? room.plus(ending.amounts()) : room;
+                    long lastEndMs = members.containsKey(ending.job()) ? soonMs : Ending.SOME_TIME;
+                    room = ending.endMs() <= lastEndMs ? room.plus(ending.amounts()) : room;
                 }
                 rooms[ordinal] = room;
             }
@@ -167,9 +186,10 @@ final class GangDeadlocks {
 
         private boolean fits(Waiter gang) {
             for (Account account : gang.accounts) {
-                Usage lasting = parts.calendar()
-                        .outlook(account.id)
-                        .lasting(ending -> stalled.containsKey(ending.job()) && !members.containsKey(ending.job()));
+                Usage lasting = parts.calendar().outlook(account.id).lasting(ending -> stalled.containsKey(ending.job()));
+                for (Members ofGang : members.values()) {
+                    lasting = lasting.plus(ofGang.partOf(account.id));
+                }
                 if (!account.budgetBeside(lasting).fits(gang.partOf(account.id))) {
                     return false;
                 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -62,6 +63,21 @@ final class GangDeadlockTest {
                 .map(job -> region.nodesOf(job).getFirst())
                 .toList()
                 .forEach(nodeId -> region.must(region.engine.down(nodeId)));
+    }
+
+    /** Runs two gangs of two. Each loses a member, and the remaining nodes or quota suffice for only one gang. */
+    private void deadlock(boolean isOfQuota, Job first, Job second) {
+        addNodes(isOfQuota ? 9 : 4);
+        run(first, second);
+        if (!isOfQuota) {
+            loseNodeOf(first.key().id(), second.key().id());
+            return;
+        }
+        region.must(region.engine.putQuota("q", QuotaLimit.of(2_000, 0)));
+        region.must(region.engine.assignQuota("default", "q"));
+        for (Job job : List.of(first, second)) {
+            region.report(region.live(job.key().id()).subList(0, 1), id -> AllocationReport.failed(id, "exit 1"));
+        }
     }
 
     private void pass(int minutes, String... jobs) {
@@ -172,14 +188,27 @@ final class GangDeadlockTest {
     }
 
     @Test
-    void noGangYieldsWhoseMembersHaveATimeLimit() {
+    void noGangYieldsWhoseMembersReachTheirTimeLimitWithinAnHour() {
         addNodes(4);
-        TaskGroup limited = TaskGroup.of("g", 2, MEMBER).withMaxRunDuration(Duration.ofHours(9));
+        TaskGroup limited = TaskGroup.of("g", 2, MEMBER).withMaxRunDuration(Duration.ofMinutes(115));
         run(gang("a", 2), Job.batch("b", limited).withAllAtOnce(true));
         loseNodeOf("a", "b");
-        pass(180, "b");
+        pass(110, "b");
 
         assertEquals(List.of(1, 1), liveCounts("a", "b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void gangsDoNotWaitForADistantTimeLimit(boolean isOfQuota) {
+        long weekMs = Duration.ofDays(7).toMillis();
+        region.must(region.engine.setTimeLimits(TimeLimitPolicy.ofMillis(weekMs, 0)));
+        deadlock(isOfQuota, gang("a", 2), gang("b", 2));
+        pass(65, "b");
+        assertEquals(List.of(2, 0), liveCounts("a", "b"));
+
+        region.complete("a");
+        assertEquals(List.of(0, 2), liveCounts("a", "b"));
     }
 
     @Test
