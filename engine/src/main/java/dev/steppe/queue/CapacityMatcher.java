@@ -430,6 +430,8 @@ final class CapacityMatcher {
         parts.calendar().forget(waiter.job);
         if (waiter.isStalled) {
             setStalled(waiter.job, false);
+        }
+        if (waiter.lacksMember) {
             deadlocks.remove(waiter);
         }
     }
@@ -581,6 +583,8 @@ final class CapacityMatcher {
     private void read(Waiter waiter) {
         if (waiter.isStalled) {
             setStalled(waiter.job, true);
+        }
+        if (waiter.lacksMember) {
             deadlocks.add(waiter);
         }
         waiter.demands = parts.reader().demandsOf(waiter, parts.view());

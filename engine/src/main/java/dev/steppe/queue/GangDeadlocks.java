@@ -4,6 +4,7 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.state.AllocationCursor;
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * ({@code engine/docs/jobs/all-at-once.md#gangs-that-wait-for-each-other}). Owned by {@link CapacityMatcher}.
  *
  * <p>This is the detection of deadlocks by reduction. Suppose that all batch work ends, except the members of the gangs
- * that have been {@linkplain Waiter#isStalled stalled} for {@link #WAIT_MS}. A gang that fits then will end too, and
- * gives its room back. The remaining gangs are stuck. They are removed one by one from the end of the queue, until a
- * gang ahead fits. The gang that was removed last yields.
+ * that have {@linkplain Waiter#lacksMember lacked a member} for {@link #WAIT_MS}. A gang that fits then will end too,
+ * and gives its room back. The remaining gangs are stuck. They are removed one by one from the end of the queue, until
+ * a gang ahead fits. The gang that was removed last yields.
  *
  * <p>For example, gangs A, B and C have two members on a node each, and each loses a node for good. None can replace
  * its member. A fits without C, so C yields. A runs and ends, and then B and C do.
@@ -93,7 +94,7 @@ final class GangDeadlocks {
             long dueMs = gang.row.blockage().since().logTimeMs() + WAIT_MS;
             if (dueMs > nowMs) {
                 nextCheckMs = Math.min(nextCheckMs, dueMs);
-            } else if (!gang.replaces() && gang.demands.get(0).needs != null) {
+            } else if (gang.demands.get(0).needs != null && (!gang.replaces() || replacesAll(gang))) {
                 due.add(gang);
             }
         }
@@ -101,6 +102,12 @@ final class GangDeadlocks {
         Waiter found = due.size() < 2 ? null : new Reduction(due, nowMs + WAIT_MS).find();
         yielding = found == null ? null : found.job;
         return found;
+    }
+
+    /** Whether the gang waits with an update that replaces all its members, and so may use their room. */
+    private boolean replacesAll(Waiter gang) {
+        JobVersion job = parts.view().job(gang.job);
+        return job != null && gang.allocationCount() == job.spec().totalCount();
     }
 
     /** What the members of a gang use, unless they soon reach their time limit. The order of the maps has no effect. */
@@ -185,20 +192,25 @@ final class GangDeadlocks {
         }
 
         private boolean fits(Waiter gang) {
+            Members replaced = gang.replaces() ? members.get(gang.job) : null;
             for (Account account : gang.accounts) {
                 Usage lasting = parts.calendar().outlook(account.id).lasting(ending -> stalled.containsKey(ending.job()));
                 for (Members ofGang : members.values()) {
                     lasting = lasting.plus(ofGang.partOf(account.id));
                 }
+                lasting = replaced == null ? lasting : lasting.minus(replaced.partOf(account.id));
                 if (!account.budgetBeside(lasting).fits(gang.partOf(account.id))) {
                     return false;
                 }
             }
             Int2ObjectHashMap<NodeAmounts> left = new Int2ObjectHashMap<>(); // look-up only
+            if (replaced != null) {
+                replaced.ofNodes.forEach((ordinal, own) -> left.put(ordinal, roomOn(ordinal).plus(own)));
+            }
             return gang.demands.stream().allMatch(demand -> place(demand, left));
         }
 
-        /** Whether all allocations of the demand find room; {@code left} has the nodes that the gang has taken from. */
+        /** Whether all allocations of the demand find room; {@code left} has the nodes whose room the gang changes. */
         private boolean place(Demand demand, Int2ObjectHashMap<NodeAmounts> left) {
             Demand.Needs needs = Objects.requireNonNull(demand.needs);
             Waiter gang = demand.waiter;

@@ -26,10 +26,12 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +131,26 @@ final class RoomHoldTracker {
             }
         }
         return false;
+    }
+
+    /** Whether the job is a batch gang that lacks a member because an allocation of any version failed or was lost. */
+    static boolean lacksMember(Evaluation blocked, StateView view) {
+        JobVersion job =
+                blocked.type() != JobType.BATCH || view.isUnplaced(blocked.job()) ? null : view.job(blocked.job());
+        if (job == null || job.stopped() || !job.spec().isGang()) {
+            return false;
+        }
+        Set<Allocation.Slot> lacking = new HashSet<>(); // its order has no effect
+        for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
+            if (hasBrokenOff(row)) {
+                lacking.add(row.record().slot());
+            } else if (!lacking.isEmpty()) {
+                lacking.remove(row.record().slot());
+            }
+        }
+        return lacking.stream()
+                .anyMatch(slot -> slot.ordinal()
+                        < job.spec().group(slot.group()).map(TaskGroup::count).orElse(0));
     }
 
     /** An array that has not got all its allocations yet competes as before. Its next allocation takes the room. */

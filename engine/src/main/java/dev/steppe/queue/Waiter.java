@@ -38,6 +38,8 @@ final class Waiter {
     final boolean resumes;
     /** Whether it is a batch gang that waits to replace a member, without which the others may never end. */
     final boolean isStalled;
+    /** Whether it is stalled, or would be but for a new version. Such a gang may be in a deadlock. */
+    final boolean lacksMember;
 
     Evaluation row;
     /**
@@ -85,6 +87,7 @@ final class Waiter {
         resumes = RoomHoldTracker.resumes(row, view);
         JobVersion version = resumes ? view.job(job) : null;
         isStalled = version != null && version.spec().isGang();
+        lacksMember = isStalled || RoomHoldTracker.lacksMember(row, view);
     }
 
     /** The view of {@link #attemptedUnder}; -1 = none. */

@@ -45,6 +45,11 @@ final class GangDeadlockTest {
         return Job.batch(id, TaskGroup.of("g", count, MEMBER)).withAllAtOnce(true);
     }
 
+    private static Job withMoreMemory(String id) {
+        return Job.batch(id, TaskGroup.of("g", 2, Task.of("run", "exec", 1_000, 200)))
+                .withAllAtOnce(true);
+    }
+
     private void addNodes(int count) {
         for (int i = 0; i < count; i++) {
             region.register(Node.of("n" + nodeCount++, "dc1", new Resources(1_000, 8_000, 100_000)));
@@ -209,6 +214,40 @@ final class GangDeadlockTest {
 
         region.complete("a");
         assertEquals(List.of(0, 2), liveCounts("a", "b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aGangYieldsAfterItWasUpdatedDuringTheWait(boolean isOfQuota, boolean replacesMembers) {
+        deadlock(isOfQuota, gang("a", 2), gang("b", 2));
+        pass(30);
+        region.submit(replacesMembers ? withMoreMemory("b") : gang("b", 2).withPriority(49));
+        pass(65, "b");
+        assertEquals(List.of(2, 0), liveCounts("a", "b"));
+
+        region.complete("a");
+        assertEquals(List.of(0, 2), liveCounts("a", "b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aGangYieldsToAGangThatWasUpdatedDuringTheWait(boolean isOfQuota, boolean replacesMembers) {
+        deadlock(isOfQuota, gang("a", 2), gang("b", 2));
+        pass(30);
+        region.submit((replacesMembers ? withMoreMemory("a") : gang("a", 2)).withPriority(51));
+        pass(65, "a", "b");
+
+        assertEquals(List.of(2, 0), liveCounts("a", "b"));
+    }
+
+    @Test
+    void noGangYieldsThatOnlyWaitsToGrow() {
+        addNodes(4);
+        run(gang("a", 2), gang("b", 2));
+        region.submit(gang("a", 3), gang("b", 3));
+        pass(65, "a", "b");
+
+        assertEquals(List.of(2, 2), liveCounts("a", "b"));
     }
 
     @Test
