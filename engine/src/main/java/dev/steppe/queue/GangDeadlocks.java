@@ -4,6 +4,7 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Usage;
@@ -11,6 +12,7 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.verify.PlanVerifier;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A time limit would end the deadlock too, but only by failing members that were idle until then. So a member counts
  * as ending only if its limit is at most {@link #WAIT_MS} away.
  *
+ * <p>A service gang never yields, since its remaining members may still serve. It therefore counts as ahead of the
+ * batch gangs of its priority, and gives no room back.
+ *
  * <p>The check counts amounts, requirements and accounts. A gang that waits for anything else counts as fitting.
  */
 final class GangDeadlocks {
@@ -41,6 +46,10 @@ final class GangDeadlocks {
 
     /** A check may read every live allocation, so it is not repeated for each view. */
     private static final long CHECK_EVERY_MS = 60_000;
+
+    private static final Comparator<Waiter> ORDER = Comparator.<Waiter>comparingInt(gang -> -gang.position.priority())
+            .thenComparing(GangDeadlocks::isBatch)
+            .thenComparing(Waiter.ORDER);
 
     private final QueueParts parts;
     private final Map<JobKey, Waiter> stalled = new LinkedHashMap<>();
@@ -98,10 +107,15 @@ final class GangDeadlocks {
                 due.add(gang);
             }
         }
-        due.sort(Waiter.ORDER);
-        Waiter found = due.size() < 2 ? null : new Reduction(due, nowMs + WAIT_MS).find();
+        due.sort(ORDER);
+        boolean mayYield = due.size() > 1 && due.stream().anyMatch(GangDeadlocks::isBatch);
+        Waiter found = mayYield ? new Reduction(due, nowMs + WAIT_MS).find() : null;
         yielding = found == null ? null : found.job;
         return found;
+    }
+
+    private static boolean isBatch(@Nullable Waiter gang) {
+        return gang != null && gang.row.type() == JobType.BATCH;
     }
 
     /** Whether the gang waits with an update that replaces all its members, and so may use their room. */
@@ -141,7 +155,7 @@ final class GangDeadlocks {
             for (AllocationCursor live = view.cursorOfJob(gang); live.nextLive(live.position() + 1); ) {
                 NodeRow node = view.node(live.nodeId());
                 Ending ending = Ending.of(live, view);
-                if (node != null && ending.endMs() > soonMs && ending.endMs() != Ending.NEVER) {
+                if (node != null && ending.endMs() > soonMs) {
                     found.ofNodes.merge(node.ordinal(), ending.amounts(), NodeAmounts::plus);
                     for (AccountId account : AccountId.of(gang.namespace(), live.held().limits(), view)) {
                         found.ofAccounts.merge(account, ending.partOf(account), Usage::plus);
@@ -164,17 +178,20 @@ final class GangDeadlocks {
             }
             // Once a gang is taken away, only the gangs ahead of it may profit.
             for (int last = stuck.size() - 1; last > 0; last--) {
-                end(stuck.get(last));
-                if (stuck.subList(0, last).stream().anyMatch(this::fits)) {
-                    return stuck.get(last);
+                Waiter gang = stuck.get(last);
+                end(gang);
+                if (isBatch(gang) && stuck.subList(0, last).stream().anyMatch(this::fits)) {
+                    return gang;
                 }
             }
             return null;
         }
 
         private void end(Waiter gang) {
-            Members ended = Objects.requireNonNull(members.remove(gang.job));
-            ended.ofNodes.keySet().forEach(ordinal -> rooms[ordinal] = null);
+            if (isBatch(gang)) {
+                Members ended = Objects.requireNonNull(members.remove(gang.job));
+                ended.ofNodes.keySet().forEach(ordinal -> rooms[ordinal] = null);
+            }
         }
 
         private NodeAmounts roomOn(int ordinal) {
@@ -194,7 +211,9 @@ final class GangDeadlocks {
         private boolean fits(Waiter gang) {
             Members replaced = gang.replaces() ? members.get(gang.job) : null;
             for (Account account : gang.accounts) {
-                Usage lasting = parts.calendar().outlook(account.id).lasting(ending -> stalled.containsKey(ending.job()));
+                Usage lasting = parts.calendar()
+                        .outlook(account.id)
+                        .lasting(ending -> members.containsKey(ending.job()) || isBatch(stalled.get(ending.job())));
                 for (Members ofGang : members.values()) {
                     lasting = lasting.plus(ofGang.partOf(account.id));
                 }

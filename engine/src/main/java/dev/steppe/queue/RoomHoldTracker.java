@@ -133,10 +133,9 @@ final class RoomHoldTracker {
         return false;
     }
 
-    /** Whether the job is a batch gang that lacks a member because an allocation of any version failed or was lost. */
+    /** Whether the job is a gang that lacks a member because an allocation of any version failed or was lost. */
     static boolean lacksMember(Evaluation blocked, StateView view) {
-        JobVersion job =
-                blocked.type() != JobType.BATCH || view.isUnplaced(blocked.job()) ? null : view.job(blocked.job());
+        JobVersion job = view.isUnplaced(blocked.job()) ? null : view.job(blocked.job());
         if (job == null || job.stopped() || !job.spec().isGang()) {
             return false;
         }

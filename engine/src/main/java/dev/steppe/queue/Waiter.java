@@ -38,7 +38,7 @@ final class Waiter {
     final boolean resumes;
     /** Whether it is a batch gang that waits to replace a member, without which the others may never end. */
     final boolean isStalled;
-    /** Whether it is stalled, or would be but for a new version. Such a gang may be in a deadlock. */
+    /** Whether it is stalled, or would be but for a new version or for being a service. It may be in a deadlock. */
     final boolean lacksMember;
 
     Evaluation row;

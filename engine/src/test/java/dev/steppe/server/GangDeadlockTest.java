@@ -8,6 +8,7 @@ import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.TimeLimitPolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -43,6 +44,10 @@ final class GangDeadlockTest {
 
     private static Job gang(String id, int count) {
         return Job.batch(id, TaskGroup.of("g", count, MEMBER)).withAllAtOnce(true);
+    }
+
+    private static Job serviceGang(String id) {
+        return ManualEngine.service(id, 2, MEMBER).withAllAtOnce(true);
     }
 
     private static Job withMoreMemory(String id) {
@@ -238,6 +243,33 @@ final class GangDeadlockTest {
         pass(65, "a", "b");
 
         assertEquals(List.of(2, 0), liveCounts("a", "b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 50, 0, 2", "true, 50, 0, 2", "false, 49, 1, 1"})
+    void aBatchGangYieldsToAServiceGangOfAtLeastItsPriority(
+            boolean isOfQuota, int priority, int batchCount, int serviceCount) {
+        deadlock(isOfQuota, gang("a", 2), serviceGang("s").withPriority(priority));
+        pass(75, "a", "s"); // An older gang keeps its room for ten minutes.
+
+        assertEquals(List.of(batchCount, serviceCount), liveCounts("a", "s"));
+    }
+
+    @Test
+    void noServiceGangYields() {
+        deadlock(/* isOfQuota= */ false, serviceGang("s"), serviceGang("t"));
+        pass(65, "s", "t");
+
+        assertEquals(List.of(1, 1), liveCounts("s", "t"));
+    }
+
+    @Test
+    void serviceGangsThatRestartDoNotWaitForEachOther() {
+        Job first = serviceGang("s").withMemberLoss(MemberLoss.RESTART);
+        deadlock(/* isOfQuota= */ false, first, first.withKey(JobKey.of("t")));
+        pass(15, "s", "t");
+
+        assertEquals(List.of(0, 2), liveCounts("s", "t").stream().sorted().toList());
     }
 
     @Test
