@@ -1,11 +1,9 @@
 package dev.steppe.rank;
 
-import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.state.StateView;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -87,15 +85,6 @@ final class NodeRowCache {
         return leadingGpuNodeCount < nodeCount;
     }
 
-    private static boolean isAnyGpu(List<DeviceGroup> devices) {
-        for (int i = 0; i < devices.size(); i++) {
-            if (devices.get(i).type().equals("gpu")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private long numbersOf(int ordinal) {
         if (numbers[2 * ordinal] == UNKNOWN) {
             NodeRow row = Objects.requireNonNull(view).nodeAt(ordinal);
@@ -103,7 +92,7 @@ final class NodeRowCache {
             ids[ordinal] = row.node().id();
             numbers[2 * ordinal + 1] = row.specIndex();
             numbers[2 * ordinal] = PlanSize.ofNodeId(row.node().id()) << Integer.SIZE
-                    | (isAnyGpu(row.node().equipment().devices()) ? HAS_GPUS : 0)
+                    | (GpuNodes.hasGpus(row.node()) ? HAS_GPUS : 0)
                     | Integer.toUnsignedLong(row.node().equipment().allocationsMax());
         }
         return numbers[2 * ordinal];

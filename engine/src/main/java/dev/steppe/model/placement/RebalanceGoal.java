@@ -300,7 +300,8 @@ public final class RebalanceGoal {
 
         /**
          * Whether moves avoid worsening the qualities that the goal does not seek: spreads, affinities, the distance
-         * between replicas, and the balance of other resources. True by default.
+         * between replicas, the balance of other resources, and nodes with GPUs that are free of other work. True by
+         * default.
          */
         public Builder preserves(boolean value) {
             preserves = value;

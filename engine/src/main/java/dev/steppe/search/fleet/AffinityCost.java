@@ -65,7 +65,7 @@ final class AffinityCost implements PlacementCost {
                 .toArray();
     }
 
-    private static List<Affinity> affinitiesOf(Cohort cohort) {
+    static List<Affinity> affinitiesOf(Cohort cohort) {
         List<Affinity> all = new ArrayList<>(cohort.job().preferences().affinities());
         all.addAll(cohort.group().preferences().affinities());
         cohort.group().tasks().forEach(task -> all.addAll(task.affinities()));

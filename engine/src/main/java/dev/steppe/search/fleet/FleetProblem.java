@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** A request on one view as a {@link Problem}, with the figures by which its result is described. Used once. */
 final class FleetProblem {
     /**
-     * The cost of making a spread or an affinity worse, or of putting all replicas on one node: more than evening out
-     * or emptying a node gains. Only a fault outweighs it.
+     * The cost of making a spread or an affinity worse, of putting all replicas on one node, or of moving work without
+     * devices to a node with GPUs: more than evening out or emptying a node gains. Only a fault outweighs it.
      */
     private static final double GUARD = 1_000;
 
@@ -142,6 +142,7 @@ final class FleetProblem {
         siblings.addCosts(guard, priceMin, request.mode() != Mode.PACKING, places);
         figures.addAll(siblings.figures());
         figures.addAll(new AffinityCost(allocations, goal.affinities(), guard, places).addTo(problem));
+        new GpuNodeCost(allocations, eligibility, guard).addTo(problem);
         if (!request.scorers().isEmpty()) {
             problem.addPlacementCost(new ScorerCost(allocations, request.scorers(), trial));
         }
