@@ -20,6 +20,11 @@ public final class PreemptionLoss {
 
     private static final long MINUTE_MS = 60_000;
 
+    /** From an age in minutes that has so many bits, the {@link #STEP_BITS} after the highest bit count too. */
+    private static final int FINE_FROM_BITS = 7;
+
+    private static final int STEP_BITS = 3;
+
     private PreemptionLoss() {}
 
     /** The size of an allocation: MHz of CPU plus MiB of memory, of which machines have about as many, plus devices. */
@@ -41,11 +46,18 @@ public final class PreemptionLoss {
 
     /**
      * How much work is lost with victims whose oldest was placed at {@code sinceMs}; it decides among equal losses. The
-     * result is 0 below a minute, and grows by 1 whenever the time doubles: 50 minutes give 6, and 70 minutes 7. With
-     * exact times, all planners would choose the same victim, and the score of a node would never count.
+     * result is 0 below a minute, and grows by 1 whenever the time doubles: 50 minutes give 6, and 70 minutes 7. From
+     * 64 minutes on each doubling has eight steps, so that equal victims differ by at most an eighth of their work.
+     * With exact times, all planners would choose the same victim, and the score of a node would never count.
      */
     public static int lostWorkClass(long sinceMs, long nowMs) {
-        return Long.SIZE - Long.numberOfLeadingZeros(Math.max(0, nowMs - sinceMs) / MINUTE_MS);
+        long minutes = Math.max(0, nowMs - sinceMs) / MINUTE_MS;
+        int bitCount = Long.SIZE - Long.numberOfLeadingZeros(minutes);
+        if (bitCount < FINE_FROM_BITS) {
+            return bitCount;
+        }
+        int step = (int) (minutes >>> (bitCount - 1 - STEP_BITS)) - (1 << STEP_BITS);
+        return FINE_FROM_BITS + ((bitCount - FINE_FROM_BITS) << STEP_BITS) + step;
     }
 
     /** The highest priority of the preempted allocations. */

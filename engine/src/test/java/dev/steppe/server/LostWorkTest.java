@@ -8,6 +8,7 @@ import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.Topology;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -68,6 +69,18 @@ final class LostWorkTest {
         fill(order, NODE_MHZ);
 
         assertEquals(expected, evictedBy(job("urgent", 1, NODE_MHZ)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, a"})
+    void tellsThreeWeeksOfWorkFromTwo(String olderNode, String newerNode) {
+        register("ab");
+        start("older", olderNode, NODE_MHZ);
+        region.pass(Duration.ofDays(7).toMillis());
+        start("newer", newerNode, NODE_MHZ);
+        region.pass(Duration.ofDays(14).toMillis());
+
+        assertEquals("newer", evictedBy(job("urgent", 1, NODE_MHZ)));
     }
 
     @Test
