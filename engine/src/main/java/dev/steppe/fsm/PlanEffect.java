@@ -5,6 +5,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -452,10 +453,8 @@ final class PlanEffect {
         AllocationEdit edit = AllocationRows.named(entry, previousId);
         boolean countsLosses = group.maxLosses() > 0 && entry.state().follows(ApplyRule.LOSSES_ARE_BOUNDED);
         int lossCount = countsLosses ? Losses.inheritedFrom(current(), edit.record()) : 0;
-        // The failures of a handler still count after a loss, a move or a preemption.
-        boolean keepsAttempts = !edit.hasPlainHistory() && current().spec().hasHandler();
         List<History.Attempt> attempts =
-                keepsAttempts ? edit.history().tracker().attempts() : List.of();
+                keepsAttempts(edit) ? edit.history().tracker().attempts() : List.of();
         AllocationDraft draft = edit.draft(entry.index()).next(id);
         if (!places.rescheduled(row)) {
             edit.write();
@@ -473,6 +472,28 @@ final class PlanEffect {
         JobType type = Objects.requireNonNull(job).spec().type();
         Reschedule policy = Rescheduling.policyFor(previous, own.policies().reschedule(), type, entry.state()::follows);
         return Rescheduling.carriedOver(policy, previous, entry.nowMs()).withLossCount(lossCount);
+    }
+
+    /**
+     * Whether the attempts still count after a loss, a move or a preemption. They do for a handler, and for long work,
+     * which might otherwise start again for ever.
+     */
+    private boolean keepsAttempts(AllocationEdit previous) {
+        if (previous.hasPlainHistory() || previous.history().tracker().attempts().isEmpty()) {
+            return false;
+        }
+        Job spec = current().spec();
+        if (spec.hasHandler()) {
+            return true;
+        }
+        if (!spec.type().runsToCompletion()
+                || !previous.origin().isOf(current())
+                || !entry.state().follows(ApplyRule.LONG_WORK_COUNTS_ALL_ATTEMPTS)) {
+            return false;
+        }
+        AllocationId failedId = previous.history().tracker().attempts().getLast().previous();
+        Allocation failed = failedId == null ? null : entry.state().allocation(failedId);
+        return failed == null || Rescheduling.wasLong(failed); // Only long work outlasts the row of its failure.
     }
 
     private static History.Tracker withLast(History history, History.Last last) {

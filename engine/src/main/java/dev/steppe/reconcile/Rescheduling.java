@@ -37,9 +37,7 @@ public final class Rescheduling {
      */
     public static Reschedule policyFor(
             Allocation allocation, Reschedule stated, JobType type, Predicate<ApplyRule> rules) {
-        boolean isLong = allocation.status().endedAs(Allocation.Outcome.TIMED_OUT)
-                || failedAtMs(allocation) - allocation.history().createTimeMs() >= Reschedule.LONG_RUN_MS;
-        if (!isLong || !type.runsToCompletion() || !rules.test(ApplyRule.LONG_WORK_COUNTS_ALL_ATTEMPTS)) {
+        if (!wasLong(allocation) || !type.runsToCompletion() || !rules.test(ApplyRule.LONG_WORK_COUNTS_ALL_ATTEMPTS)) {
             return stated;
         }
         return new Reschedule(
@@ -49,6 +47,12 @@ public final class Rescheduling {
                 stated.growth(),
                 stated.maxDelayMs(),
                 stated.unlimited());
+    }
+
+    /** Whether the failed allocation has timed out, or has lasted for {@link Reschedule#LONG_RUN_MS}. */
+    public static boolean wasLong(Allocation allocation) {
+        return allocation.status().endedAs(Allocation.Outcome.TIMED_OUT)
+                || failedAtMs(allocation) - allocation.history().createTimeMs() >= Reschedule.LONG_RUN_MS;
     }
 
     /** When the allocation failed: the end of its last task, or the last change of the row if that is unknown. */

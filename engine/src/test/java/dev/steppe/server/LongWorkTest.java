@@ -89,6 +89,28 @@ final class LongWorkTest {
         }
     }
 
+    /** Each run loses its node once. Work that fails quickly begins with all its attempts after a loss. */
+    @ParameterizedTest
+    @CsvSource({"FAILED, 30, 2", "TIMED_OUT, 1, 2", "FAILED, 1, " + FOR_EVER})
+    void aLossGivesLongWorkNoAttemptBack(Allocation.Outcome outcome, long hours, int expectedCount) {
+        try (ManualEngine region = new ManualEngine()) {
+            region.register(node("n0"));
+            region.submit(batch(Reschedule.OF_BATCH));
+            int count = 0;
+            for (; count < FOR_EVER && !region.live("j").isEmpty(); count++) {
+                region.start("j");
+                region.register(node("n" + (count + 1)));
+                region.must(region.engine.down("n" + count));
+                region.start("j");
+                region.pass(hours * HOUR_MS);
+                region.report(region.live("j"), id -> AllocationReport.ended(id, outcome));
+                region.pass(10_000);
+            }
+
+            assertEquals(expectedCount, count);
+        }
+    }
+
     @Test
     void theLastFailureReleasesTheJobsThatAwaitTheEnd() {
         try (ManualEngine region = new ManualEngine()) {

@@ -529,8 +529,9 @@ public enum ApplyRule {
      */
     SESSIONS_CLOSE(5),
     /**
-     * Batch work that has timed out, or failed after a day, counts all its earlier attempts. Before, it counts those
-     * within the interval of its policy, and may start again for ever.
+     * Batch work that has timed out, or failed after a day, counts all its earlier attempts, and keeps them through a
+     * loss, a move or a preemption. Before, it counts only the attempts within the interval of its policy, and may
+     * start again for ever.
      */
     LONG_WORK_COUNTS_ALL_ATTEMPTS(5),
     /**
