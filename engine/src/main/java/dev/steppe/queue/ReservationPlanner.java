@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.Precedence;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.queue.Booking.Search;
 import dev.steppe.queue.Booking.Terms;
@@ -106,14 +105,14 @@ final class ReservationPlanner {
         return next;
     }
 
-    /** A job that has waited for long must not start over because a node has missed some heartbeats. */
+    /** A job that has waited for long must not start over because a node is rebooted or misses some heartbeats. */
     private boolean awaitsNode() {
         return nowMs - waiter.sinceMs >= BookingDraft.LONG_WAIT_MS
                 && holder.goesOn()
                 && previous.holdsNodes()
                 && previous.count() == previous.search().foundCount()
                 && previous.nodes().stream()
-                        .anyMatch(node -> parts.view().nodeAt(node.ordinal()).status() != NodeStatus.READY);
+                        .anyMatch(node -> !parts.view().nodeAt(node.ordinal()).isReady());
     }
 
     /** Counts on as few kinds of ends as possible. A job below its share first counts only on other namespaces. */

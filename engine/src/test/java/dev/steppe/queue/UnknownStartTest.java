@@ -18,6 +18,7 @@ import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Topology;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import java.util.List;
 import java.util.Map;
@@ -243,6 +244,20 @@ final class UnknownStartTest {
         pass(60);
 
         world.status(NodeStatus.DOWN, "n2");
+        world.settle();
+        pass(awayMinutes);
+
+        assertEquals(isGivenUp ? 1 : 0, world.live("small").size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, false", "6, true"})
+    void aGangThatNeedsEveryNodeKeepsTheOthersWhileOneIsIneligible(long awayMinutes, boolean isGivenUp) {
+        world.register(3, 1);
+        world.run(on("n0", batch("endless", 1, 1)), gang(batch("wide", 3, 1)), batch("small", 1, 1));
+        pass(60);
+
+        world.apply(new Command.SetEligibility(List.of("n2"), NodeRow.Eligibility.INELIGIBLE));
         world.settle();
         pass(awayMinutes);
 
