@@ -61,7 +61,9 @@ final class Calendar {
     private final Map<AccountId, AccountOutlook> accounts = new HashMap<>(); // look-up only
     private @Nullable NodeEntry[] nodes = new NodeEntry[0];
     private final Map<JobKey, BitSet> nodesOfJobs = new HashMap<>(); // look-up only
-    private final Set<JobKey> stalled = new HashSet<>(); // look-up only
+    /** By stalled gang, the latest end of a member on which a reservation may count; look-up only. */
+    private final Map<JobKey, Long> stalled = new HashMap<>();
+
     private final Int2ObjectHashMap<Rooms> roomsByPriority = new Int2ObjectHashMap<>(); // the order does not matter
 
     /** The nodes whose room was computed, or that have changed since they were read. */
@@ -196,16 +198,26 @@ final class Calendar {
     }
 
     /**
-     * Sets whether a gang waits for a member. No reservation may count on the end of the other members meanwhile,
-     * unless they have a time limit. If this returns true, the caller reports each live allocation of the gang.
+     * The gang waits for a member, so reservations count only on those of its other members that reach their time limit
+     * by {@code lastEndMs}. If this returns true, the caller reports each live allocation of the gang.
      */
-    boolean setStalled(JobKey gang, boolean isStalled) {
-        return isStalled ? stalled.add(gang) : stalled.remove(gang);
+    boolean stall(JobKey gang, long lastEndMs) {
+        if (stalled.getOrDefault(gang, Ending.NEVER) <= lastEndMs) {
+            return false;
+        }
+        stalled.put(gang, lastEndMs);
+        return true;
+    }
+
+    /** The gang waits no longer. If this returns true, the caller reports each live allocation of the gang. */
+    boolean unstall(JobKey gang) {
+        return stalled.remove(gang) != null;
     }
 
     private Ending endingOf(AllocationCursor live) {
         Ending ending = Ending.of(live, view);
-        return ending.endMs() == Ending.SOME_TIME && stalled.contains(ending.job()) ? ending.at(Ending.NEVER) : ending;
+        Long lastEndMs = stalled.get(ending.job());
+        return lastEndMs != null && ending.endMs() > lastEndMs ? ending.at(Ending.NEVER) : ending;
     }
 
     void forget(JobKey job) {

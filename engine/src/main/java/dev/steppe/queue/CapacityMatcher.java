@@ -115,7 +115,7 @@ final class CapacityMatcher {
         parts = new QueueParts(calendar, claims, accounts, reader, shares);
         index = new WaiterIndex(parts);
         reservations = new ReservationTracker(settings, parts, context.previous());
-        deadlocks = new GangDeadlocks(parts);
+        deadlocks = new GangDeadlocks(parts, this::stall);
         owners = new RoomOwners(parts, waiters, toWake::add);
         offers = new Offers(parts, index, reservations, wake, this::onOffer);
     }
@@ -428,18 +428,23 @@ final class CapacityMatcher {
         reservations.remove(waiter);
         toWake.remove(waiter);
         parts.calendar().forget(waiter.job);
-        if (waiter.isStalled) {
-            setStalled(waiter.job, false);
-        }
         if (waiter.lacksMember) {
             deadlocks.remove(waiter);
+            if (parts.calendar().unstall(waiter.job)) {
+                onEndsOf(waiter.job);
+            }
         }
     }
 
-    private void setStalled(JobKey gang, boolean isStalled) {
-        if (!parts.calendar().setStalled(gang, isStalled)) {
-            return;
+    /** See {@link Calendar#stall}. */
+    private void stall(JobKey gang, long lastEndMs) {
+        if (parts.calendar().stall(gang, lastEndMs)) {
+            onEndsOf(gang);
         }
+    }
+
+    /** The calendar has other ends for the live allocations of the gang. */
+    private void onEndsOf(JobKey gang) {
         StateView view = parts.view();
         for (AllocationCursor live = view.cursorOfJob(gang); live.nextLive(live.position() + 1); ) {
             NodeRow node = view.node(live.nodeId());
@@ -471,14 +476,14 @@ final class CapacityMatcher {
                 reread(waiter);
             }
         }
-        reservations.notePriority(lowestArrival);
-        reservations.settle(nowMs);
-        offers.serve(entered, nowMs);
-        owners.followAccounts(nowMs);
         Waiter yielding = deadlocks.check(nowMs);
         if (yielding != null) {
             toWake.add(yielding);
         }
+        reservations.notePriority(lowestArrival);
+        reservations.settle(nowMs);
+        offers.serve(entered, nowMs);
+        owners.followAccounts(nowMs);
         // An idle duty cycle allocates nothing.
         if (!subscribers.of(Event.ACCOUNT_SHORT).isEmpty() || !toWake.isEmpty()) {
             wakeWithoutGrants();
@@ -582,7 +587,7 @@ final class CapacityMatcher {
 
     private void read(Waiter waiter) {
         if (waiter.isStalled) {
-            setStalled(waiter.job, true);
+            stall(waiter.job, Ending.SOME_TIME - 1);
         }
         if (waiter.lacksMember) {
             deadlocks.add(waiter);

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ObjLongConsumer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * its member. A fits without C, so C yields. A runs and ends, and then B and C do.
  *
  * <p>A time limit would end the deadlock too, but only by failing members that were idle until then. So a member counts
- * as ending only if its limit is at most {@link #WAIT_MS} away.
+ * as ending only if its limit is at most {@link #WAIT_MS} away. Reservations then count on no other member either, or a
+ * job ahead could hold the room of the replacement while it waits for these members.
  *
  * <p>A service gang never yields, since its remaining members may still serve. It therefore counts as ahead of the
  * batch gangs of its priority, and gives no room back.
@@ -52,6 +54,7 @@ final class GangDeadlocks {
             .thenComparing(Waiter.ORDER);
 
     private final QueueParts parts;
+    private final ObjLongConsumer<JobKey> stall;
     private final Map<JobKey, Waiter> stalled = new LinkedHashMap<>();
     private @Nullable JobKey yielding;
     /** The log time at which a further gang has waited for long enough, or a change is looked at. */
@@ -59,7 +62,9 @@ final class GangDeadlocks {
 
     private long checkedMs;
 
-    GangDeadlocks(QueueParts parts) {
+    /** {@code stall} receives each batch gang that has waited for long, and the last end that counts as soon. */
+    GangDeadlocks(QueueParts parts, ObjLongConsumer<JobKey> stall) {
+        this.stall = stall;
         this.parts = parts;
     }
 
@@ -77,7 +82,7 @@ final class GangDeadlocks {
 
     /** Nodes or allocations may have changed. */
     void onChange() {
-        nextCheckMs = stalled.size() < 2 ? Long.MAX_VALUE : Math.min(nextCheckMs, checkedMs + CHECK_EVERY_MS);
+        nextCheckMs = stalled.isEmpty() ? Long.MAX_VALUE : Math.min(nextCheckMs, checkedMs + CHECK_EVERY_MS);
     }
 
     long nextCheckMs() {
@@ -103,7 +108,12 @@ final class GangDeadlocks {
             long dueMs = gang.row.blockage().since().logTimeMs() + WAIT_MS;
             if (dueMs > nowMs) {
                 nextCheckMs = Math.min(nextCheckMs, dueMs);
-            } else if (gang.demands.get(0).needs != null && (!gang.replaces() || replacesAll(gang))) {
+                continue;
+            }
+            if (isBatch(gang)) {
+                stall.accept(gang.job, nowMs + WAIT_MS);
+            }
+            if (gang.demands.get(0).needs != null && (!gang.replaces() || replacesAll(gang))) {
                 due.add(gang);
             }
         }

@@ -282,6 +282,34 @@ final class GangDeadlockTest {
         assertEquals(List.of(2, 2), liveCounts("a", "b"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void aGangAheadCountsNeitherOnADistantLimitNorOnAnUpdatedGang(boolean hasLimit, boolean isUpdated) {
+        long limitMs = hasLimit ? Duration.ofDays(7).toMillis() : 0;
+        region.must(region.engine.setTimeLimits(TimeLimitPolicy.ofMillis(limitMs, 0)));
+        addNodes(2);
+        run(gang("a", 2));
+        region.submit(gang("wide", 2).withPriority(55));
+        loseNodeOf("a");
+        if (isUpdated) {
+            region.submit(gang("a", 2).withPriority(51));
+        }
+        pass(20);
+        addNodes(1);
+        pass(75, "a");
+
+        assertEquals(List.of(2, 0), liveCounts("a", "wide"));
+    }
+
+    @Test
+    void oneOfTwoUpdatedGangsGoesOn() {
+        deadlock(/* isOfQuota= */ false, gang("a", 2), gang("b", 2));
+        region.submit(gang("a", 2).withPriority(51), gang("b", 2).withPriority(51));
+        pass(600, "a", "b");
+
+        assertEquals(List.of(2, 0), liveCounts("a", "b"));
+    }
+
     @Test
     void noGangYieldsInVain() {
         addNodes(5);
