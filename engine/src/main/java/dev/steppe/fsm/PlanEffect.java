@@ -4,8 +4,8 @@ import dev.steppe.backlog.BacklogWriter;
 import dev.steppe.base.Invariant;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -479,7 +479,8 @@ final class PlanEffect {
      * which might otherwise start again for ever.
      */
     private boolean keepsAttempts(AllocationEdit previous) {
-        if (previous.hasPlainHistory() || previous.history().tracker().attempts().isEmpty()) {
+        if (previous.hasPlainHistory()
+                || previous.history().tracker().attempts().isEmpty()) {
             return false;
         }
         Job spec = current().spec();
@@ -491,7 +492,8 @@ final class PlanEffect {
                 || !entry.state().follows(ApplyRule.LONG_WORK_COUNTS_ALL_ATTEMPTS)) {
             return false;
         }
-        AllocationId failedId = previous.history().tracker().attempts().getLast().previous();
+        AllocationId failedId =
+                previous.history().tracker().attempts().getLast().previous();
         Allocation failed = failedId == null ? null : entry.state().allocation(failedId);
         return failed == null || Rescheduling.wasLong(failed); // Only long work outlasts the row of its failure.
     }

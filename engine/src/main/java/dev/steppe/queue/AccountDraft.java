@@ -98,7 +98,8 @@ final class AccountDraft {
     long units() {
         long units = 0;
         for (Part part : parts) {
-            units += 5L * BookingDraft.UNITS_PER_CLAIM + horizon.reserved().of(part.account).all().size();
+            units += 5L * BookingDraft.UNITS_PER_CLAIM
+                    + horizon.reserved().of(part.account).all().size();
         }
         return units;
     }
@@ -213,8 +214,7 @@ final class AccountDraft {
         }
         Iterator<Ending> endings =
                 horizon.calendar().outlook(account.id).endings().iterator();
-        Iterator<Account.Reserved> holders =
-                horizon.holdersAhead(account).iterator();
+        Iterator<Account.Reserved> holders = horizon.holdersAhead(account).iterator();
         Ending ending = endings.hasNext() ? endings.next() : null;
         Account.Reserved holder = holders.hasNext() ? holders.next() : null;
         for (int count = 0; count < ENDINGS_MAX; count++) {

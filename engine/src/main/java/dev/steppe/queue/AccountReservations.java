@@ -102,8 +102,8 @@ final class AccountReservations {
     }
 
     /**
-     * Whether a holder ahead of {@code precedence} waits for room in the account, and shares a limited resource with the
-     * waiter.
+     * Whether a holder ahead of {@code precedence} waits for room in the account, and shares a limited resource with
+     * the waiter.
      */
     boolean isAwaitedBefore(Waiter waiter, Precedence precedence, Account account) {
         for (int i = 0; i < all.size() && all.get(i).precedence().isAheadOf(precedence); i++) {

@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.Precedence;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

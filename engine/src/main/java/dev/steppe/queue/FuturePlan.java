@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.FutureView;
 import dev.steppe.claim.NodeAmounts;
-import dev.steppe.claim.Precedence;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;

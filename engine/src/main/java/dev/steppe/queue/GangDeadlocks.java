@@ -167,7 +167,8 @@ final class GangDeadlocks {
                 Ending ending = Ending.of(live, view);
                 if (node != null && ending.endMs() > soonMs) {
                     found.ofNodes.merge(node.ordinal(), ending.amounts(), NodeAmounts::plus);
-                    for (AccountId account : AccountId.of(gang.namespace(), live.held().limits(), view)) {
+                    for (AccountId account :
+                            AccountId.of(gang.namespace(), live.held().limits(), view)) {
                         found.ofAccounts.merge(account, ending.partOf(account), Usage::plus);
                     }
                 }
@@ -234,7 +235,8 @@ final class GangDeadlocks {
             }
             Int2ObjectHashMap<NodeAmounts> left = new Int2ObjectHashMap<>(); // look-up only
             if (replaced != null) {
-                replaced.ofNodes.forEach((ordinal, own) -> left.put(ordinal, roomOn(ordinal).plus(own)));
+                replaced.ofNodes.forEach(
+                        (ordinal, own) -> left.put(ordinal, roomOn(ordinal).plus(own)));
             }
             return gang.demands.stream().allMatch(demand -> place(demand, left));
         }

@@ -106,7 +106,9 @@ final class HolderChoice {
     /** A candidate that awaits an account takes no place, and holds up its line. */
     private void take(Cursor cursor) {
         Candidate candidate = cursor.candidate;
-        Account account = candidate.booking.holdsNodes() ? null : candidate.awaitedAccount(candidate.booking.precedence(), Account::reservations);
+        Account account = candidate.booking.holdsNodes()
+                ? null
+                : candidate.awaitedAccount(candidate.booking.precedence(), Account::reservations);
         if (account != null) {
             awaited.add(account);
             return;

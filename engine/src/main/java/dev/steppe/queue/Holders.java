@@ -172,7 +172,9 @@ final class Holders {
 
     /** The holder has placed an allocation, which uses up one of its slots. */
     void onPlaced(Candidate holder, Placed placed) {
-        changes.placed.computeIfAbsent(holder.waiter.job, _ -> new ArrayList<>()).add(placed);
+        changes.placed
+                .computeIfAbsent(holder.waiter.job, _ -> new ArrayList<>())
+                .add(placed);
     }
 
     /** How many allocations the holder has placed since its booking. */
@@ -217,7 +219,10 @@ final class Holders {
             Precedence before = holder.booking().precedence();
             if (!precedences.get(i).equals(before)) {
                 Urgency urgency = precedences.get(i).turn() < before.turn() ? Urgency.MAY_GAIN : Urgency.NONE;
-                draft.book(holder.candidate(), holder.booking().with(precedences.get(i)), holder.urgency().max(urgency));
+                draft.book(
+                        holder.candidate(),
+                        holder.booking().with(precedences.get(i)),
+                        holder.urgency().max(urgency));
                 changes.marked.add(before.job());
                 isMarked = true;
             }
@@ -248,7 +253,9 @@ final class Holders {
         if (entry.booking() == candidate.booking) {
             return;
         }
-        boolean moves = Precedence.ORDER.compare(candidate.booking.precedence(), entry.booking().precedence()) != 0;
+        boolean moves = Precedence.ORDER.compare(
+                        candidate.booking.precedence(), entry.booking().precedence())
+                != 0;
         if (moves || !isHolder) {
             holders.remove(candidate);
         }

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The jobs that wait for capacity, and who gets it next ({@code engine/docs/jobs/queue.md}). Owned by the broker.
  *
- * <p>After a {@linkplain #isUnfinished finished} {@link #dispatch}, no waiter sleeps that could use capacity which no job ahead of it claims. A node is
- * offered to the queue when it gains capacity, when a claim on it ends, and when a new waiter might fit on it. It is
- * granted to the first waiters that fit, as far as it goes, and only these are woken.
+ * <p>After a {@linkplain #isUnfinished finished} {@link #dispatch}, no waiter sleeps that could use capacity which no
+ * job ahead of it claims. A node is offered to the queue when it gains capacity, when a claim on it ends, and when a
+ * new waiter might fit on it. It is granted to the first waiters that fit, as far as it goes, and only these are woken.
  *
  * <p>An empty queue follows the fleet only until that has cost about as much as reading it anew.
  *

@@ -128,7 +128,8 @@ final class ReservationPlanner {
             if (found != null && (!found.slots.isEmpty() || !mayCountOn(reach, byAge))) {
                 continue;
             }
-            Horizon horizon = input.horizonOf(holder, new Terms(precedence, reach, mayFollow, false), unknown, reserved);
+            Horizon horizon =
+                    input.horizonOf(holder, new Terms(precedence, reach, mayFollow, false), unknown, reserved);
             found = isBelowShare ? find(horizon.gainingShare(true), count) : null;
             if (found == null || found.slots.stream().map(Slot::ordinal).noneMatch(nodesForShare()::test)) {
                 found = find(horizon, count);
@@ -167,7 +168,8 @@ final class ReservationPlanner {
     /** The log time until which a holder that is due counts on the end of services. */
     private long serviceWaitEndMs() {
         long afterMs = Math.max(1_000, candidate.dueMs - waiter.sinceMs);
-        return Math.max(candidate.dueMs, input.serviceStopMs()) + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
+        return Math.max(candidate.dueMs, input.serviceStopMs())
+                + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
     }
 
     /**

@@ -188,8 +188,8 @@ final class SchedulePass {
         Candidate candidate = holder.candidate();
         JobKey job = candidate.waiter.job;
         Booking before = holder.booking();
-        boolean isExpired =
-                input.nowMs >= Math.min(before.times().expiryMs(), before.times().renewalMs());
+        boolean isExpired = input.nowMs
+                >= Math.min(before.times().expiryMs(), before.times().renewalMs());
         boolean isNarrowed = before.awaitsAccount() && !changes.narrowed.isEmpty();
         List<Placed> placed = changes.placed.getOrDefault(job, List.of());
         if (changes.marked.contains(job) || isExpired || isNarrowed || !placed.isEmpty() || hasChangedAccount(holder)) {

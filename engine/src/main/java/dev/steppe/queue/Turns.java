@@ -51,8 +51,9 @@ final class Turns {
             Precedence before = holder.booking.precedence();
             SortedSet<String> earlier = before.yieldsTo();
             // A job that has placed something has used its margin.
-            boolean hasPlaced =
-                    holder.urgency == Urgency.MUST_SEARCH && holder.booking.hasSearched() && !holder.booking.goesOn(holder.waiter);
+            boolean hasPlaced = holder.urgency == Urgency.MUST_SEARCH
+                    && holder.booking.hasSearched()
+                    && !holder.booking.goesOn(holder.waiter);
             yields.add(
                     earlier == null || hasPlaced
                             ? rivals.yieldsOf(holder)

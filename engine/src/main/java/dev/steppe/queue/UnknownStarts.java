@@ -64,7 +64,9 @@ final class UnknownStarts {
                             Demand.Needs other = needsOf(holder.waiter());
                             int count = other.isOnePerNode()
                                     ? 1
-                                    : Math.min(holder.booking().count(), holder.waiter().demands.getFirst().count);
+                                    : Math.min(
+                                            holder.booking().count(),
+                                            holder.waiter().demands.getFirst().count);
                             return new Rival(other, count, parts.reader().feasibility(other, view));
                         })
                         .toList(),

@@ -289,8 +289,8 @@ public final class WorkerCall {
     }
 
     /**
-     * Stores the lost handlers if they have changed. If the write fails, or a late call undoes it, a later call
-     * writes them again.
+     * Stores the lost handlers if they have changed. If the write fails, or a late call undoes it, a later call writes
+     * them again.
      */
     private CompletableFuture<SessionResponse> afterReports(WorkerDifference difference) {
         Command update = difference.lostHandlersUpdate();

@@ -49,7 +49,9 @@ final class GpuNodeMovesTest {
         assertEquals(List.of("n1"), targets(planning, RebalanceGoal.even()));
         assertEquals(
                 List.of("n1", "n2"),
-                targets(planning, RebalanceGoal.even().toBuilder().preserves(false).build()));
+                targets(
+                        planning,
+                        RebalanceGoal.even().toBuilder().preserves(false).build()));
     }
 
     @Test

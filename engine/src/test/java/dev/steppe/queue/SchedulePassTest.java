@@ -68,14 +68,17 @@ final class SchedulePassTest {
 
     @Test
     void setsNoFieldOfTheQueue() {
-        assertEquals(Set.of(), targetsOf(type -> type.getFieldAccessesFromSelf().stream()
-                .filter(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET)));
+        assertEquals(
+                Set.of(),
+                targetsOf(type -> type.getFieldAccessesFromSelf().stream()
+                        .filter(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET)));
     }
 
     /** Some of these methods fill a cache. */
     @Test
     void callsOnlyMethodsThatRead() {
-        Set<String> reads = new TreeSet<>("""
+        Set<String> reads = new TreeSet<>(
+                """
                 Account.budgetBeside Account.holdsAgainst Account.reservations Account.used
                 Calendar.free Calendar.held Calendar.isHeld Calendar.lackOn Calendar.mayRunOn Calendar.outlook
                 Calendar.readCount
@@ -87,7 +90,9 @@ final class SchedulePassTest {
                 Rivals.hasTurn Rivals.isBelow Rivals.namespaces
                 Waiter.allocationCount Waiter.isAllAtOnce Waiter.replaces Waiter.runMs""".lines().flatMap(line -> Stream.of(line.split(" "))).toList());
 
-        assertEquals(reads, targetsOf(type -> Stream.of(type.getMethodCallsFromSelf(), type.getMethodReferencesFromSelf())
-                .flatMap(Collection::stream)));
+        assertEquals(
+                reads,
+                targetsOf(type -> Stream.of(type.getMethodCallsFromSelf(), type.getMethodReferencesFromSelf())
+                        .flatMap(Collection::stream)));
     }
 }

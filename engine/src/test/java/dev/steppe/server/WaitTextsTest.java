@@ -112,7 +112,8 @@ final class WaitTextsTest {
     private void freeOneNodeForAGangAheadOf(Job late) {
         manual.submit(job("a", 1, WHOLE_NODE, 10));
         manual.register(Node.of("n1", "dc2", ManualEngine.node("n1").capacity()));
-        manual.submit(job("b", 1, WHOLE_NODE, 60), job("gang", 2, WHOLE_NODE, 60).withAllAtOnce(true), late);
+        manual.submit(
+                job("b", 1, WHOLE_NODE, 60), job("gang", 2, WHOLE_NODE, 60).withAllAtOnce(true), late);
         manual.complete("a");
     }
 
@@ -124,7 +125,8 @@ final class WaitTextsTest {
                 .toList();
         assertEquals(
                 List.of(expected),
-                WaitReport.textsOfDryRun(twin, failures, ((EmbeddedEngine) engine).server().view()),
+                WaitReport.textsOfDryRun(
+                        twin, failures, ((EmbeddedEngine) engine).server().view()),
                 "dry run");
         assertEquals(List.of(expected), manual.waitsFor(job.key().id()), "queue");
     }
