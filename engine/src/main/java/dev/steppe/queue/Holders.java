@@ -195,6 +195,16 @@ final class Holders {
                 .forEach(holder -> mark(holder, Urgency.MUST_SEARCH));
     }
 
+    /** Only one namespace still has waiters of this priority, so its share no longer limits what they reserve. */
+    void onRivalsGone(int priority) {
+        for (Candidate holder : holders) {
+            Booking.Search search = holder.booking.search();
+            if (holder.waiter.position.priority() == priority && search.foundCount() < search.wantedCount()) {
+                mark(holder, Urgency.MAY_GAIN);
+            }
+        }
+    }
+
     private void markHoldersOn(int ordinal) {
         changes.markNode(ordinal, parts.claims().reservationsOn(ordinal));
     }

@@ -121,7 +121,10 @@ final class ReservationPlanner {
         Precedence precedence =
                 new Precedence(before.job(), before.position(), byAge, before.yieldsTo(), before.turn());
         boolean mayFollow = candidate.outranks(input.lowestPriority());
-        boolean isBelowShare = rivals.isBelow(candidate, NodeAmounts.NONE);
+        // Without rivals of its priority, all that the job left to a larger share would go to lower priorities.
+        int priority = waiter.position.priority();
+        boolean isBelowShare = (priority <= input.lowestPriority() || rivals.competeAt(priority))
+                && rivals.isBelow(candidate, NodeAmounts.NONE);
         int count = turnCount(isBelowShare);
         Found found = null;
         for (Reach reach : Reach.values()) {

@@ -121,7 +121,7 @@ final class ReservationTracker {
                 : Long.MAX_VALUE;
         Candidate candidate = new Candidate(waiter, contenders.groupOf(waiter), dueMs, longWaitMs, rivals.hasShares());
         candidates.put(waiter.job, candidate);
-        if (rivals.add(candidate.namespace())) {
+        if (rivals.add(candidate)) {
             contenders.unsettleAll();
         }
         Booking booking = earlier.remove(waiter.job);
@@ -161,8 +161,13 @@ final class ReservationTracker {
         contenders.remove(candidate);
         holders.remove(candidate);
         timed.remove(candidate);
-        if (rivals.remove(candidate.namespace())) {
+        int priority = waiter.position.priority();
+        boolean hadRivals = rivals.competeAt(priority);
+        if (rivals.remove(candidate)) {
             contenders.unsettleAll();
+        }
+        if (hadRivals && !rivals.competeAt(priority) && priority > lowestPriority) {
+            holders.onRivalsGone(priority);
         }
     }
 

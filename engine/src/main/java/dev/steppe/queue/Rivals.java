@@ -18,6 +18,9 @@ import java.util.TreeSet;
 final class Rivals {
     private final QueueParts parts;
     private final Map<String, Integer> waiterCounts = new TreeMap<>(); // by namespace
+    /** By priority, how many waiters each namespace has. Look-up only. */
+    private final Map<Integer, Map<String, Integer>> countsByPriority = new HashMap<>();
+
     private final Set<String> changed = new TreeSet<>();
     private final Set<String> arrived = new TreeSet<>();
     private final Map<Shares.Arena, Extremes> extremes = new HashMap<>(); // look-up only
@@ -43,9 +46,16 @@ final class Rivals {
         return waiterCounts.keySet();
     }
 
-    /** Returns whether the namespace had no waiter before. */
-    boolean add(String namespace) {
-        boolean isNew = hasShares() && waiterCounts.merge(namespace, 1, Integer::sum) == 1;
+    /** Returns whether the candidate's namespace had no waiter before. */
+    boolean add(Candidate candidate) {
+        if (!hasShares()) {
+            return false;
+        }
+        String namespace = candidate.namespace();
+        countsByPriority
+                .computeIfAbsent(candidate.waiter.position.priority(), _ -> new HashMap<>())
+                .merge(namespace, 1, Integer::sum);
+        boolean isNew = waiterCounts.merge(namespace, 1, Integer::sum) == 1;
         if (isNew) {
             arrived.add(namespace);
             onUse(namespace);
@@ -53,14 +63,28 @@ final class Rivals {
         return isNew;
     }
 
-    /** Returns whether the namespace has no waiter left. */
-    boolean remove(String namespace) {
-        boolean isGone = hasShares()
-                && waiterCounts.computeIfPresent(namespace, (_, count) -> count == 1 ? null : count - 1) == null;
+    /** Returns whether the candidate's namespace has no waiter left. */
+    boolean remove(Candidate candidate) {
+        if (!hasShares()) {
+            return false;
+        }
+        String namespace = candidate.namespace();
+        decrement(Objects.requireNonNull(countsByPriority.get(candidate.waiter.position.priority())), namespace);
+        boolean isGone = decrement(waiterCounts, namespace);
         if (isGone) {
             onUse(namespace);
         }
         return isGone;
+    }
+
+    /** Returns whether the count has reached 0. */
+    private static boolean decrement(Map<String, Integer> counts, String namespace) {
+        return counts.computeIfPresent(namespace, (_, count) -> count == 1 ? null : count - 1) == null;
+    }
+
+    /** Whether several namespaces have waiters of this priority. Shares decide only among equal priorities. */
+    boolean competeAt(int priority) {
+        return countsByPriority.getOrDefault(priority, Map.of()).size() > 1;
     }
 
     /**

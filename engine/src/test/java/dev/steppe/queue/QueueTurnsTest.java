@@ -325,6 +325,32 @@ final class QueueTurnsTest {
         assertEquals(Map.of("n1", "large"), world.reservations());
     }
 
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aShareDoesNotLimitWhatAJobReservesAgainstLowerPriorities(boolean hadEqualRival) {
+        world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));
+        weigh("a", 1);
+        world.register(4, 2);
+        world.run(batch("small", 20, 1).withPriority(10));
+        if (hadEqualRival) {
+            world.run(batch("rival", 1, 50));
+        }
+        world.run(in("a", batch("large", 4, 2)));
+        if (hadEqualRival) {
+            assertEquals(2, nodeCountOf("large"));
+            world.apply(new Command.StopJob(JobKey.of("rival")));
+            world.settle();
+        }
+
+        assertEquals(4, nodeCountOf("large"));
+    }
+
+    private long nodeCountOf(String holder) {
+        return world.reservations().values().stream()
+                .filter(holders -> holders.contains(holder))
+                .count();
+    }
+
     @Test
     void aJobStaysOnANodeWhereAJobAheadLeavesItEnough() {
         world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));

@@ -87,7 +87,7 @@ final class SchedulePassTest {
                 Demand.isAllAtOnce Demand.partOf Demand.shareAmounts
                 Holders.bookedCount Holders.changes Holders.inOrder
                 PlanningBudget.allows PlanningBudget.allowsMore
-                Rivals.hasTurn Rivals.isBelow Rivals.namespaces
+                Rivals.competeAt Rivals.hasTurn Rivals.isBelow Rivals.namespaces
                 Waiter.allocationCount Waiter.isAllAtOnce Waiter.replaces Waiter.runMs""".lines().flatMap(line -> Stream.of(line.split(" "))).toList());
 
         assertEquals(
