@@ -48,6 +48,45 @@ final class Gains {
         return !isGranted && startMs < booking.times().lastMs();
     }
 
+    /** Whether the holder has a slot whose start is unknown, and which is free only after a room hold has ended. */
+    static boolean awaitsHold(Horizon horizon) {
+        if (horizon.parts().claims().roomHolds().isEmpty()) {
+            return false;
+        }
+        for (NodeBooking node : horizon.previous().nodes()) {
+            if (node.starts().ofAll().startMs() >= Ending.SOME_TIME
+                    && horizon.awaitsHold(node.ordinal(), node.starts().all())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether the node has a further slot for which only running allocations have to end. {@link SlotSearch} prefers
+     * such a slot to a slot that {@linkplain #awaitsHold awaits a hold}, although both starts are unknown.
+     */
+    static boolean awaitsOnlyRunningWork(int ordinal, Horizon horizon) {
+        QueueParts parts = horizon.parts();
+        if (!parts.view().nodeAt(ordinal).isReady()) {
+            return false;
+        }
+        NodeBooking own = horizon.previous().on(ordinal);
+        for (Demand demand : horizon.waiter().demands) {
+            Demand.Needs needs = Objects.requireNonNull(demand.needs);
+            NodeAmounts each = needs.amounts().on(ordinal, parts.view());
+            NodeAmounts need = own == null ? each : each.plus(own.starts().all());
+            Horizon.Opening opening = horizon.opening(ordinal, need);
+            if (opening.startMs() == Ending.SOME_TIME
+                    && opening.afterMs() == 0
+                    && !horizon.awaitsHold(ordinal, need)
+                    && meetsRequirements(needs, ordinal, parts)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether the holder may gain from a search, since the node has a new allocation. */
     static boolean mayGainFromBusier(int ordinal, Horizon horizon) {
         return mayReplaceIdleNode(ordinal, horizon) || lacksPartsOn(ordinal, horizon);

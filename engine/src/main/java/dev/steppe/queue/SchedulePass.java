@@ -244,7 +244,9 @@ final class SchedulePass {
         Horizon horizon = horizonOf(holder);
         boolean mayGain = !limits.allowsMore(units)
                 || anyOf(changes.sooner, ordinal -> Gains.mayGainFromSooner(ordinal, horizon))
-                || anyOf(changes.busier, ordinal -> Gains.mayGainFromBusier(ordinal, horizon));
+                || anyOf(changes.busier, ordinal -> Gains.mayGainFromBusier(ordinal, horizon))
+                || (Gains.awaitsHold(horizon)
+                        && anyOf(changes.sooner, ordinal -> Gains.awaitsOnlyRunningWork(ordinal, horizon)));
         return mayGain ? Urgency.MAY_GAIN : Urgency.NONE;
     }
 

@@ -83,7 +83,7 @@ final class SchedulePassTest {
                 Calendar.free Calendar.held Calendar.isHeld Calendar.lackOn Calendar.mayRunOn Calendar.outlook
                 Calendar.readCount
                 Candidate.awaitedAccount Candidate.awaitsAccount Candidate.outranks Candidate.withoutTurn
-                ClaimTable.isAsStrict ClaimTable.reservationsOn
+                ClaimTable.isAsStrict ClaimTable.reservationsOn ClaimTable.roomHolds
                 Demand.isAllAtOnce Demand.partOf Demand.shareAmounts
                 Holders.bookedCount Holders.changes Holders.inOrder
                 PlanningBudget.allows PlanningBudget.allowsMore

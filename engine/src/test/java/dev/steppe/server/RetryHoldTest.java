@@ -285,6 +285,26 @@ final class RetryHoldTest {
     }
 
     @Test
+    void aJobLeavesTheNodeOfARetryWhenTheJobAheadHasStartedOnAnother() {
+        region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
+        kind.provide(region, "a");
+        region.submit(Job.batch("train", group(1, 1, 5 * MINUTE_MS)).withPriority(60));
+        region.register(Node.of(
+                "b", "dc1", region.engine.view().node("a").orElseThrow().node().capacity()));
+        region.submit(on("b", small("first", 1)), on("b", ManualEngine.batch("second", 1, kind.needing(3))));
+        region.submit(on("b", small("ahead", 1)).withPriority(55));
+        failOne();
+        region.submit(ManualEngine.batch("wide", 1, kind.needing(4)));
+        region.submit(on("b", small("sweep", 9)).withPriority(40));
+
+        region.complete("first");
+        region.complete("second");
+        region.complete("ahead");
+
+        assertEquals(List.of("b"), region.nodesOf("wide"));
+    }
+
+    @Test
     void aJobReservesAnotherNodeThanOneThatARetryOfItsSubmissionKeeps() {
         region.must(region.engine.setQueuePolicy(QueuePolicy.NONE));
         kind.provide(region, "a");
