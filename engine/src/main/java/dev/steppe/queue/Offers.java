@@ -71,6 +71,16 @@ final class Offers {
     /** The demand that an account has just found to be its first. */
     private @Nullable Demand chosen;
 
+    private @Nullable PausedSearch paused;
+
+    /**
+     * The search of an account, which goes on in the next duty cycle. Without its served nodes, it would read all these
+     * again for each further grant.
+     *
+     * @param enteredCount how many new demands there were at the pause
+     */
+    private record PausedSearch(Account account, BitSet served, int enteredCount) {}
+
     /** {@code onOffer} sees each offered node, also one that is not ready. */
     Offers(
             QueueParts parts,
@@ -100,10 +110,13 @@ final class Offers {
         fleet.beginRound(++round);
         growthCount++;
         noteGrown();
+        if (paused != null && entered.size() > paused.enteredCount) {
+            offerAgain(paused.served);
+        }
         entered.forEach(demand -> unserved.addAll(demand.lane.accounts()));
         lastVisitCount = index.visitedCount() + CYCLE_VISITS_MAX;
         hasGranted = false;
-        isUnfinished = !(serveOffered() && serveGrown() && serveShapes(entered) && serveGrown());
+        isUnfinished = !(serveOffered() && serveGrown(entered) && serveShapes(entered) && serveGrown(entered));
         if (!isUnfinished) {
             entered.clear();
             unserved.clear();
@@ -120,7 +133,7 @@ final class Offers {
         return index.visitedCount() < lastVisitCount;
     }
 
-    /** The search of an account or a shape begins anew in the next cycle, so without a grant it might never end. */
+    /** The search of a shape begins anew in the next cycle, so without a grant it might never end. */
     private boolean mustPause() {
         return hasGranted && !hasVisitsLeft();
     }
@@ -155,6 +168,9 @@ final class Offers {
             index.unpark(account);
             unserved.add(account);
             toServe.add(account);
+            if (paused != null && paused.account.equals(account)) {
+                offerAgain(paused.served);
+            }
         }
         if (!parts.accounts().grown().isEmpty()) {
             parts.accounts().grown().clear();
@@ -164,15 +180,26 @@ final class Offers {
     }
 
     /** Returns false if accounts are left for the next duty cycle. */
-    private boolean serveGrown() {
+    private boolean serveGrown(List<Demand> entered) {
         while (!toServe.isEmpty()) {
             Account account = toServe.removeFirst();
-            if (!serve(account)) {
+            BitSet served = paused == null ? new BitSet() : paused.served;
+            paused = null;
+            if (!serve(account, served)) {
+                if (toServe.contains(account)) { // It has grown during its search.
+                    offerAgain(served);
+                }
                 toServe.addFirst(account);
+                paused = new PausedSearch(account, served, entered.size());
                 return false;
             }
         }
         return true;
+    }
+
+    /** A paused search skips its served nodes, whose remaining room may suit a new demand or a grown account. */
+    private void offerAgain(BitSet served) {
+        served.get(0, parts.view().nodeCount()).stream().forEach(claims::offer);
     }
 
     /** Offers the node to the whole queue, and serves the nodes to which that leads. */
@@ -300,9 +327,8 @@ final class Offers {
         return NONE;
     }
 
-    /** Returns false if it has paused. */
-    private boolean serve(Account account) {
-        BitSet served = new BitSet();
+    /** Skips the {@code served} nodes, and adds to them. Returns false if it has paused. */
+    private boolean serve(Account account, BitSet served) {
         NodeSet nodes = nodeSet(ordinal -> !served.get(ordinal), true);
         for (Demand first = index.firstOf(account, null, nodes, nowMs);
                 first != null;

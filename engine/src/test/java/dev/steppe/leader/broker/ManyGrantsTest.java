@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.keyvalue.Quota;
@@ -22,7 +23,9 @@ import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.PlannerFixture;
 import dev.steppe.queue.QueueView;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -77,6 +80,52 @@ final class ManyGrantsTest implements BrokerOutput {
         assertGrantsInSeveralCycles();
     }
 
+    /** The search of an account counts no steps for the nodes that it reads, but allocates for each. */
+    @Test
+    void doesNotReadTheNodesOfEarlierCyclesAgainForEachGrant() {
+        world.apply(new Command.RegisterNodes(IntStream.range(0, JOB_COUNT)
+                .mapToObj(i -> Node.of("n" + i, "dc1", new Resources(1_000, 1_000, 1_000)))
+                .toList()));
+        world.apply(quotaOf(1));
+        world.apply(new Command.WriteKeyValues(List.of(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX))));
+        enqueue();
+        lead();
+        apply(quotaOf(1_000 * FITTING_COUNT));
+
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        List<Long> cycleBytes = new ArrayList<>();
+        while (broker.readyCount() == 0) {
+            long startBytes = threads.getCurrentThreadAllocatedBytes();
+            broker.dispatch(world.nowMs());
+            cycleBytes.add(threads.getCurrentThreadAllocatedBytes() - startBytes);
+        }
+
+        assertEquals(FITTING_COUNT, broker.readyCount());
+        assertTrue(Collections.max(cycleBytes) < 4 * cycleBytes.getFirst(), "bytes of each cycle: " + cycleBytes);
+    }
+
+    /** The small job fits only beside the grants of the first cycle. */
+    @Test
+    void servesAJobThatJoinsDuringTheSearchOfItsQuota() {
+        world.apply(new Command.RegisterNodes(IntStream.range(0, 1_000)
+                .mapToObj(i -> Node.of("n" + i, "dc1", new Resources(i == 0 ? 1_500 : 1_000, 1_000, 1_000)))
+                .toList()));
+        world.apply(quotaOf(1));
+        world.apply(new Command.WriteKeyValues(List.of(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX))));
+        enqueue();
+        Conclusion small = conclusionOf(Job.batch("small", TaskGroup.of("g", 1, Task.of("t", "docker", 500, 10))));
+        broker.lead(world.view(), world.nowMs());
+        dispatchAll();
+        apply(quotaOf(1_000 * FITTING_COUNT));
+        broker.dispatch(world.nowMs());
+        assertEquals(0, broker.readyCount());
+
+        apply(new Command.ConcludeEvaluations(EngineWorld.TERM, List.of(small)));
+        dispatchAll();
+
+        assertEquals(1_001, broker.readyCount());
+    }
+
     /** A job that is submitted meanwhile must not be planned before the room is granted, or it would take some. */
     private void assertGrantsInSeveralCycles() {
         world.submit(job("late"));
@@ -110,24 +159,35 @@ final class ManyGrantsTest implements BrokerOutput {
 
     private void enqueue() {
         for (int first = 0; first < JOB_COUNT; first += 100) {
-            List<Conclusion> conclusions = new ArrayList<>();
-            for (int i = first; i < first + 100; i++) {
-                Evaluation evaluation = world.submit(job("j" + i));
-                EvaluationRun.Step.Conclude end =
-                        (EvaluationRun.Step.Conclude) new EvaluationRun(planner, evaluation, 0).plan(world.view());
-                conclusions.add(new Conclusion(
-                        evaluation.id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting()));
-            }
-            world.apply(new Command.ConcludeEvaluations(EngineWorld.TERM, conclusions));
+            enqueue(IntStream.range(first, first + 100)
+                    .mapToObj(i -> job("j" + i))
+                    .toList());
         }
+    }
+
+    private void enqueue(List<Job> jobs) {
+        List<Conclusion> conclusions = jobs.stream().map(this::conclusionOf).toList();
+        world.apply(new Command.ConcludeEvaluations(EngineWorld.TERM, conclusions));
+    }
+
+    /** Submits and plans a job that finds no room. */
+    private Conclusion conclusionOf(Job job) {
+        Evaluation evaluation = world.submit(job);
+        EvaluationRun.Step.Conclude end =
+                (EvaluationRun.Step.Conclude) new EvaluationRun(planner, evaluation, 0).plan(world.view());
+        return new Conclusion(evaluation.id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
     }
 
     private void lead() {
         broker.lead(world.view(), world.nowMs());
+        dispatchAll();
+        assertEquals(0, broker.readyCount());
+    }
+
+    private void dispatchAll() {
         do {
             before = broker.dispatch(world.nowMs());
         } while (broker.hasBacklog());
-        assertEquals(0, broker.readyCount());
     }
 
     private void apply(Command command) {
