@@ -131,6 +131,11 @@ final class CapacityMatcher {
         waiter.demands.forEach(index::add);
     }
 
+    /** See {@link Offers#lengthenCycles}. */
+    void lengthenCycles(long factor) {
+        offers.lengthenCycles(factor);
+    }
+
     /** Any node may help any waiter, whose planner has worked under other rules. */
     void offerEveryNode() {
         claims.freedAll(parts.view());

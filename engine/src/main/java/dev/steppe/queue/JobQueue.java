@@ -62,8 +62,11 @@ public final class JobQueue {
     private SequencedMap<JobKey, Waiter> indexed = new LinkedHashMap<>();
     /** The waiters that the matcher has not read; all waiters while there is no matcher. */
     private SequencedMap<JobKey, Waiter> unindexed = new LinkedHashMap<>();
-    /** Doubles whenever an unfinished index is dropped, so that a stream of changes cannot stop all scheduling. */
-    private long sliceCount = SLICE_COUNT;
+    /**
+     * How many times the default work a duty cycle does for a new matcher. Doubles whenever an unfinished matcher is
+     * dropped, so that a stream of changes cannot stop all scheduling.
+     */
+    private long cycleFactor = 1;
 
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
@@ -98,7 +101,7 @@ public final class JobQueue {
         indexed.clear();
         unindexed.clear();
         isIndexing = false;
-        sliceCount = SLICE_COUNT;
+        cycleFactor = 1;
         openHeirs.clear();
         extensions.clear();
         extendingNamespaces = Set.of();
@@ -185,8 +188,8 @@ public final class JobQueue {
     }
 
     private void dropMatcher() {
+        cycleFactor = isUnfinished() ? Math.min(Integer.MAX_VALUE, 2 * cycleFactor) : cycleFactor;
         matcher = null;
-        sliceCount = isIndexing ? Math.min(Integer.MAX_VALUE, 2 * sliceCount) : sliceCount;
         SequencedMap<JobKey, Waiter> rest = unindexed;
         unindexed = indexed;
         unindexed.putAll(rest);
@@ -406,8 +409,9 @@ public final class JobQueue {
             indexes = matcher == null ? null : indexes;
             if (isIndexing) {
                 dropMatcher();
-                endIndexing();
+                isIndexing = false;
             }
+            cycleFactor = 1;
             lowestArrival = Integer.MAX_VALUE;
             schedule = Schedule.NONE;
             extendingNamespaces = extensions.isEmpty() ? Set.of() : extendingNamespaces;
@@ -435,6 +439,7 @@ public final class JobQueue {
         if (matcher.hasOpenOffers()) {
             return published;
         }
+        cycleFactor = 1;
         if (published == null
                 || hasNewIndex
                 || holds.isOwnView(published)
@@ -455,7 +460,7 @@ public final class JobQueue {
 
     /** Returns whether the index is complete. */
     private boolean indexSlice(CapacityMatcher next, long nowMs) {
-        for (long count = 0; count < sliceCount && !unindexed.isEmpty(); count++) {
+        for (long count = 0; count < cycleFactor * SLICE_COUNT && !unindexed.isEmpty(); count++) {
             Waiter waiter = unindexed.pollFirstEntry().getValue();
             indexed.put(waiter.job, waiter);
             next.adopt(waiter, nowMs);
@@ -465,14 +470,10 @@ public final class JobQueue {
         }
         next.offerEveryNode();
         next.onHolds(holds.byOrdinal(), holds.ordinals());
+        next.lengthenCycles(cycleFactor);
         hasNewIndex = true;
-        endIndexing();
-        return true;
-    }
-
-    private void endIndexing() {
         isIndexing = false;
-        sliceCount = SLICE_COUNT;
+        return true;
     }
 
     private void wakeExtensions(Claims claims, long nowMs) {

@@ -64,6 +64,8 @@ final class Offers {
     private long nowMs;
     /** The count of the index's visits at which this duty cycle ends. */
     private long lastVisitCount;
+    /** The visits that a duty cycle may spend. Returns to {@link #CYCLE_VISITS_MAX} when all is served. */
+    private long cycleVisitsMax = CYCLE_VISITS_MAX;
 
     private boolean hasGranted;
     private boolean isUnfinished;
@@ -114,12 +116,13 @@ final class Offers {
             offerAgain(paused.served);
         }
         entered.forEach(demand -> unserved.addAll(demand.lane.accounts()));
-        lastVisitCount = index.visitedCount() + CYCLE_VISITS_MAX;
+        lastVisitCount = index.visitedCount() + cycleVisitsMax;
         hasGranted = false;
         isUnfinished = !(serveOffered() && serveGrown(entered) && serveShapes(entered) && serveGrown(entered));
         if (!isUnfinished) {
             entered.clear();
             unserved.clear();
+            cycleVisitsMax = CYCLE_VISITS_MAX;
         }
         chosen = null;
     }
@@ -127,6 +130,11 @@ final class Offers {
     /** Whether the last {@link #serve} has left work to the next duty cycle. */
     boolean isUnfinished() {
         return isUnfinished;
+    }
+
+    /** Lets each duty cycle do so many times the default work, until all is served. */
+    void lengthenCycles(long factor) {
+        cycleVisitsMax = Math.max(cycleVisitsMax, factor * CYCLE_VISITS_MAX);
     }
 
     private boolean hasVisitsLeft() {

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -27,6 +29,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +81,27 @@ final class ManyGrantsTest implements BrokerOutput {
         broker.lead(world.view(), world.nowMs());
 
         assertGrantsInSeveralCycles();
+    }
+
+    @Test
+    void finishesAlthoughTheRulesChangeInEveryCycle() {
+        world.nodes(Node.of("small", "dc1", new Resources(10, 10, 10)));
+        enqueue();
+        lead();
+        apply(new Command.RegisterNodes(nodes(FITTING_COUNT)));
+
+        assertFinishesDespite(cycle -> new Command.WriteKeyValues(
+                List.of(QueueSettings.POLICY.put("", QueuePolicy.ofMillis(0, 3_600_000L * cycle), Command.ANY_INDEX))));
+
+        assertEquals(FITTING_COUNT, broker.readyCount());
+    }
+
+    private void assertFinishesDespite(IntFunction<Command> changeOfCycle) {
+        for (int cycle = 0; broker.readyCount() == 0 || cycle == 0; cycle++) {
+            assertTrue(cycle < 20, "nothing is planned any more");
+            apply(changeOfCycle.apply(cycle));
+            broker.dispatch(world.nowMs());
+        }
     }
 
     /** The search of an account counts no steps for the nodes that it reads, but allocates for each. */
