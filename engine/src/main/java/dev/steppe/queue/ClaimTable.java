@@ -150,6 +150,10 @@ final class ClaimTable {
         return offered.get(ordinal);
     }
 
+    int offeredCount() {
+        return offered.cardinality();
+    }
+
     boolean hasOffers() {
         return !offered.isEmpty();
     }

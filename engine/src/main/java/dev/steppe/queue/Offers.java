@@ -67,6 +67,9 @@ final class Offers {
     /** The visits that a duty cycle may spend. Returns to {@link #CYCLE_VISITS_MAX} when all is served. */
     private long cycleVisitsMax = CYCLE_VISITS_MAX;
 
+    /** How many nodes were offered when the last duty cycle began; 0 unless that cycle went on after a pause. */
+    private int offeredCount;
+
     private boolean hasGranted;
     private boolean isUnfinished;
     private int detourCount;
@@ -116,6 +119,7 @@ final class Offers {
             offerAgain(paused.served);
         }
         entered.forEach(demand -> unserved.addAll(demand.lane.accounts()));
+        lengthenIfStalled();
         lastVisitCount = index.visitedCount() + cycleVisitsMax;
         hasGranted = false;
         isUnfinished = !(serveOffered() && serveGrown(entered) && serveShapes(entered) && serveGrown(entered));
@@ -135,6 +139,15 @@ final class Offers {
     /** Lets each duty cycle do so many times the default work, until all is served. */
     void lengthenCycles(long factor) {
         cycleVisitsMax = Math.max(cycleVisitsMax, factor * CYCLE_VISITS_MAX);
+    }
+
+    /** Nodes may be offered as fast as they are served, and would then stop all planning for good. */
+    private void lengthenIfStalled() {
+        int countBefore = offeredCount;
+        offeredCount = isUnfinished ? claims.offeredCount() : 0;
+        if (!hasGranted && countBefore > 0 && offeredCount >= countBefore) {
+            cycleVisitsMax *= 2;
+        }
     }
 
     private boolean hasVisitsLeft() {

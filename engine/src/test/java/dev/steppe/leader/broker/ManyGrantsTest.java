@@ -10,9 +10,11 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -94,6 +96,25 @@ final class ManyGrantsTest implements BrokerOutput {
                 List.of(QueueSettings.POLICY.put("", QueuePolicy.ofMillis(0, 3_600_000L * cycle), Command.ANY_INDEX))));
 
         assertEquals(FITTING_COUNT, broker.readyCount());
+    }
+
+    /** A sysbatch job at its quota offers all nodes whenever a node changes. Each offer visits 100 unsuited jobs. */
+    @Test
+    void finishesAlthoughAllNodesAreOfferedAgainInEveryCycle() {
+        world.nodes(Node.of("small", "dc1", new Resources(10, 10, 10)));
+        world.apply(new Command.RegisterNodes(nodes(1_000)));
+        enqueue(IntStream.range(0, 100)
+                .mapToObj(i -> job("j" + i).withConstraints(List.of(new Constraint("${node.unique.id}", "=", "x" + i))))
+                .toList());
+        world.apply(quotaOf(1));
+        world.apply(new Command.WriteKeyValues(List.of(Quota.ASSIGNMENTS.put("other", "q", Command.ANY_INDEX))));
+        enqueue(List.of(job("system").withType(JobType.SYSBATCH).withKey(new JobKey("other", "system"))));
+        broker.lead(world.view(), world.nowMs());
+        world.submit(job("late"));
+        broker.onView(world.view(), world.nowMs());
+
+        assertFinishesDespite(
+                cycle -> new Command.RegisterNodes(List.of(Node.of("s" + cycle, "dc1", new Resources(10, 10, 10)))));
     }
 
     private void assertFinishesDespite(IntFunction<Command> changeOfCycle) {
