@@ -131,11 +131,6 @@ final class CapacityMatcher {
         waiter.demands.forEach(index::add);
     }
 
-    /** See {@link Offers#lengthenCycles}. */
-    void lengthenCycles(long factor) {
-        offers.lengthenCycles(factor);
-    }
-
     /** Any node may help any waiter, whose planner has worked under other rules. */
     void offerEveryNode() {
         claims.freedAll(parts.view());
@@ -470,6 +465,11 @@ final class CapacityMatcher {
 
     /** Settles reservations and offers; jobs down to {@code lowestArrival} in priority are being planned. */
     void match(int lowestArrival, long newNowMs) {
+        match(lowestArrival, 0, newNowMs);
+    }
+
+    /** A further {@link #match(int, long)} after so many unfinished ones; see {@link Offers#serve}. */
+    void match(int lowestArrival, long unfinishedCount, long newNowMs) {
         nowMs = Math.max(nowMs, newNowMs);
         Shares shares = parts.shares();
         if (shares != null) {
@@ -487,7 +487,7 @@ final class CapacityMatcher {
         }
         reservations.notePriority(lowestArrival);
         reservations.settle(nowMs);
-        offers.serve(entered, nowMs);
+        offers.serve(entered, unfinishedCount, nowMs);
         owners.followAccounts(nowMs);
         // An idle duty cycle allocates nothing.
         if (!subscribers.of(Event.ACCOUNT_SHORT).isEmpty() || !toWake.isEmpty()) {

@@ -150,10 +150,6 @@ final class ClaimTable {
         return offered.get(ordinal);
     }
 
-    int offeredCount() {
-        return offered.cardinality();
-    }
-
     boolean hasOffers() {
         return !offered.isEmpty();
     }

@@ -62,11 +62,10 @@ public final class JobQueue {
     private SequencedMap<JobKey, Waiter> indexed = new LinkedHashMap<>();
     /** The waiters that the matcher has not read; all waiters while there is no matcher. */
     private SequencedMap<JobKey, Waiter> unindexed = new LinkedHashMap<>();
-    /**
-     * How many times the default work a duty cycle does for a new matcher. Doubles whenever an unfinished matcher is
-     * dropped, so that a stream of changes cannot stop all scheduling.
-     */
-    private long cycleFactor = 1;
+    /** Doubles whenever an unfinished index is dropped, so that a stream of changes cannot stop all scheduling. */
+    private long sliceCount = SLICE_COUNT;
+    /** How many dispatches in a row have left offered nodes, under this matcher and earlier ones. */
+    private long unfinishedCount;
 
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
@@ -100,8 +99,7 @@ public final class JobQueue {
     public void reset(@Nullable StateView newView) {
         indexed.clear();
         unindexed.clear();
-        isIndexing = false;
-        cycleFactor = 1;
+        onFinished();
         openHeirs.clear();
         extensions.clear();
         extendingNamespaces = Set.of();
@@ -188,8 +186,8 @@ public final class JobQueue {
     }
 
     private void dropMatcher() {
-        cycleFactor = isUnfinished() ? Math.min(Integer.MAX_VALUE, 2 * cycleFactor) : cycleFactor;
         matcher = null;
+        sliceCount = isIndexing ? Math.min(Integer.MAX_VALUE, 2 * sliceCount) : sliceCount;
         SequencedMap<JobKey, Waiter> rest = unindexed;
         unindexed = indexed;
         unindexed.putAll(rest);
@@ -409,9 +407,8 @@ public final class JobQueue {
             indexes = matcher == null ? null : indexes;
             if (isIndexing) {
                 dropMatcher();
-                isIndexing = false;
             }
-            cycleFactor = 1;
+            onFinished();
             lowestArrival = Integer.MAX_VALUE;
             schedule = Schedule.NONE;
             extendingNamespaces = extensions.isEmpty() ? Set.of() : extendingNamespaces;
@@ -435,11 +432,13 @@ public final class JobQueue {
         }
         matcher.onRoomHolds(kept);
         matcher.onExtensions(extendingNamespaces);
-        matcher.match(Math.min(lowestArrival, Math.min(extensions.lowestPriority(), holds.lowestPriority())), nowMs);
+        int lowestPriority = Math.min(lowestArrival, Math.min(extensions.lowestPriority(), holds.lowestPriority()));
+        matcher.match(lowestPriority, unfinishedCount, nowMs);
         if (matcher.hasOpenOffers()) {
+            unfinishedCount++;
             return published;
         }
-        cycleFactor = 1;
+        onFinished();
         if (published == null
                 || hasNewIndex
                 || holds.isOwnView(published)
@@ -460,7 +459,7 @@ public final class JobQueue {
 
     /** Returns whether the index is complete. */
     private boolean indexSlice(CapacityMatcher next, long nowMs) {
-        for (long count = 0; count < cycleFactor * SLICE_COUNT && !unindexed.isEmpty(); count++) {
+        for (long count = 0; count < sliceCount && !unindexed.isEmpty(); count++) {
             Waiter waiter = unindexed.pollFirstEntry().getValue();
             indexed.put(waiter.job, waiter);
             next.adopt(waiter, nowMs);
@@ -470,10 +469,15 @@ public final class JobQueue {
         }
         next.offerEveryNode();
         next.onHolds(holds.byOrdinal(), holds.ordinals());
-        next.lengthenCycles(cycleFactor);
         hasNewIndex = true;
         isIndexing = false;
         return true;
+    }
+
+    private void onFinished() {
+        isIndexing = false;
+        sliceCount = SLICE_COUNT;
+        unfinishedCount = 0;
     }
 
     private void wakeExtensions(Claims claims, long nowMs) {

@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
@@ -31,15 +30,18 @@ import org.jspecify.annotations.Nullable;
  * needs the licence. But job A is ahead of it and needs the licence too, and fits only on node 7. So node 7 is offered
  * first, A gets the licence, and node 3 goes to the next job that needs none.
  *
- * <p>When many nodes come free at once, the work is spread over several duty cycles. The remaining nodes stay offered,
- * and nothing may be planned until they are served, or a later submission could take their room.
+ * <p>When many nodes come free at once, they are served over several duty cycles. Nothing may be planned meanwhile, or
+ * a later submission could take their room. Nodes may be offered again as fast as they are served, so each further
+ * cycle is a little longer than the last, until one suffices.
  */
 final class Offers {
     /** Shares of different nodes can order demands in a circle. After so many detours, the node's demand wins. */
     private static final int DETOURS_MAX = 16;
 
-    /** A duty cycle ends its grants after so many visits in the index, which take 5 to 10 ms. */
-    private static final int CYCLE_VISITS_MAX = 5_000;
+    /** A duty cycle serves no further offered node after so many visits in the index, which take 5 to 10 ms. */
+    private static final int CYCLE_VISITS = 5_000;
+
+    private static final int VISITS_PER_UNFINISHED_CYCLE = 1_000;
 
     /** Waking a job costs as much as so many visits. */
     private static final int VISITS_PER_WAKING = 8;
@@ -56,7 +58,7 @@ final class Offers {
     /** The accounts whose demands may fit on nodes that are not offered. */
     private final Set<Account> unserved = new HashSet<>(); // look-up only
 
-    private final SequencedSet<Account> toServe = new LinkedHashSet<>();
+    private final Set<Account> toServe = new LinkedHashSet<>();
     private long round;
     /** Counts the events that may have added room. While it stays the same, room only shrinks. */
     private long growthCount;
@@ -64,27 +66,11 @@ final class Offers {
     private long nowMs;
     /** The count of the index's visits at which this duty cycle ends. */
     private long lastVisitCount;
-    /** The visits that a duty cycle may spend. Returns to {@link #CYCLE_VISITS_MAX} when all is served. */
-    private long cycleVisitsMax = CYCLE_VISITS_MAX;
 
-    /** How many nodes were offered when the last duty cycle began; 0 unless that cycle went on after a pause. */
-    private int offeredCount;
-
-    private boolean hasGranted;
     private boolean isUnfinished;
     private int detourCount;
     /** The demand that an account has just found to be its first. */
     private @Nullable Demand chosen;
-
-    private @Nullable PausedSearch paused;
-
-    /**
-     * The search of an account, which goes on in the next duty cycle. Without its served nodes, it would read all these
-     * again for each further grant.
-     *
-     * @param enteredCount how many new demands there were at the pause
-     */
-    private record PausedSearch(Account account, BitSet served, int enteredCount) {}
 
     /** {@code onOffer} sees each offered node, also one that is not ready. */
     Offers(
@@ -104,9 +90,11 @@ final class Offers {
 
     /**
      * Serves the offered nodes, the grown accounts, and the demands that are {@code entered} as first of a shape.
-     * Removes the demands that it has served from the list.
+     * Empties that list unless it remains {@linkplain #isUnfinished unfinished}.
+     *
+     * @param unfinishedCount how many duty cycles in a row the queue has been unfinished
      */
-    void serve(List<Demand> entered, long newNowMs) {
+    void serve(List<Demand> entered, long unfinishedCount, long newNowMs) {
         Set<Account> grown = parts.accounts().grown();
         if (!isUnfinished && !claims.hasOffers() && grown.isEmpty() && entered.isEmpty()) {
             return;
@@ -115,69 +103,28 @@ final class Offers {
         fleet.beginRound(++round);
         growthCount++;
         noteGrown();
-        if (paused != null && entered.size() > paused.enteredCount) {
-            offerAgain(paused.served);
-        }
         entered.forEach(demand -> unserved.addAll(demand.lane.accounts()));
-        lengthenIfStalled();
-        lastVisitCount = index.visitedCount() + cycleVisitsMax;
-        hasGranted = false;
-        isUnfinished = !(serveOffered() && serveGrown(entered) && serveShapes(entered) && serveGrown(entered));
+        lastVisitCount = index.visitedCount() + CYCLE_VISITS + unfinishedCount * VISITS_PER_UNFINISHED_CYCLE;
+        while (claims.hasOffers() && index.visitedCount() < lastVisitCount) {
+            serveNextNode();
+        }
+        isUnfinished = claims.hasOffers();
         if (!isUnfinished) {
+            serveGrown();
+            entered.sort(Demand.ORDER);
+            for (int i = 0; i < entered.size(); i++) { // A job that is woken may let a new leader read another one.
+                serveShapeOf(entered.get(i));
+            }
+            serveGrown();
             entered.clear();
             unserved.clear();
-            cycleVisitsMax = CYCLE_VISITS_MAX;
         }
         chosen = null;
     }
 
-    /** Whether the last {@link #serve} has left work to the next duty cycle. */
+    /** Whether the last {@link #serve} has left offered nodes to the next duty cycle. */
     boolean isUnfinished() {
         return isUnfinished;
-    }
-
-    /** Lets each duty cycle do so many times the default work, until all is served. */
-    void lengthenCycles(long factor) {
-        cycleVisitsMax = Math.max(cycleVisitsMax, factor * CYCLE_VISITS_MAX);
-    }
-
-    /** Nodes may be offered as fast as they are served, and would then stop all planning for good. */
-    private void lengthenIfStalled() {
-        int countBefore = offeredCount;
-        offeredCount = isUnfinished ? claims.offeredCount() : 0;
-        if (!hasGranted && countBefore > 0 && offeredCount >= countBefore) {
-            cycleVisitsMax *= 2;
-        }
-    }
-
-    private boolean hasVisitsLeft() {
-        return index.visitedCount() < lastVisitCount;
-    }
-
-    /** The search of a shape begins anew in the next cycle, so without a grant it might never end. */
-    private boolean mustPause() {
-        return hasGranted && !hasVisitsLeft();
-    }
-
-    /** Returns false if nodes are left for the next duty cycle. */
-    private boolean serveOffered() {
-        while (hasVisitsLeft() && claims.hasOffers()) {
-            serveNextNode();
-        }
-        return !claims.hasOffers();
-    }
-
-    /** Returns false if demands are left for the next duty cycle. */
-    private boolean serveShapes(List<Demand> entered) {
-        entered.sort(Demand.ORDER);
-        for (int i = 0; i < entered.size(); i++) { // A job that is woken may let a new leader read another one.
-            if (!serveShapeOf(entered.get(i))) {
-                entered.subList(0, i).clear();
-                return false;
-            }
-        }
-        entered.clear();
-        return true;
     }
 
     /**
@@ -189,9 +136,6 @@ final class Offers {
             index.unpark(account);
             unserved.add(account);
             toServe.add(account);
-            if (paused != null && paused.account.equals(account)) {
-                offerAgain(paused.served);
-            }
         }
         if (!parts.accounts().grown().isEmpty()) {
             parts.accounts().grown().clear();
@@ -200,32 +144,15 @@ final class Offers {
         }
     }
 
-    /** Returns false if accounts are left for the next duty cycle. */
-    private boolean serveGrown(List<Demand> entered) {
+    private void serveGrown() {
         while (!toServe.isEmpty()) {
-            Account account = toServe.removeFirst();
-            BitSet served = paused == null ? new BitSet() : paused.served;
-            paused = null;
-            if (!serve(account, served)) {
-                if (toServe.contains(account)) { // It has grown during its search.
-                    offerAgain(served);
-                }
-                toServe.addFirst(account);
-                paused = new PausedSearch(account, served, entered.size());
-                return false;
-            }
+            Account account = toServe.iterator().next();
+            toServe.remove(account);
+            serve(account);
         }
-        return true;
     }
 
-    /** A paused search skips its served nodes, whose remaining room may suit a new demand or a grown account. */
-    private void offerAgain(BitSet served) {
-        served.get(0, parts.view().nodeCount()).stream().forEach(claims::offer);
-    }
-
-    /** Offers the node to the whole queue, and serves the nodes to which that leads. */
-    private void offer(int ordinal) {
-        claims.offer(ordinal);
+    private void serveNodes() {
         while (claims.hasOffers()) {
             serveNextNode();
         }
@@ -348,34 +275,31 @@ final class Offers {
         return NONE;
     }
 
-    /** Skips the {@code served} nodes, and adds to them. Returns false if it has paused. */
-    private boolean serve(Account account, BitSet served) {
+    private void serve(Account account) {
+        BitSet served = new BitSet();
         NodeSet nodes = nodeSet(ordinal -> !served.get(ordinal), true);
         for (Demand first = index.firstOf(account, null, nodes, nowMs);
                 first != null;
                 first = index.firstOf(account, null, nodes, nowMs)) {
             chosen = first.lane.accounts().size() == 1 && parts.shares() == null ? first : null;
             served.set(nodes.takerOrdinal());
-            offer(nodes.takerOrdinal());
-            if (mustPause()) {
-                return false;
-            }
+            claims.offer(nodes.takerOrdinal());
+            serveNodes();
         }
         if (!toServe.contains(account)) {
             unserved.remove(account);
         }
-        return true;
     }
 
     /**
      * Looks for nodes for a new demand. Its planner may have worked on an older view, or was kept from nodes whose
-     * claims have ended since. Returns false if it has paused.
+     * claims have ended since.
      */
-    private boolean serveShapeOf(Demand sample) {
+    private void serveShapeOf(Demand sample) {
         Demand.Needs needs = Objects.requireNonNull(sample.needs);
         Demand first = admittedLike(sample);
         if (first == null) {
-            return true;
+            return;
         }
         StateView view = parts.view();
         GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
@@ -389,17 +313,14 @@ final class Offers {
                 NodeOffering offering = offeringOf(ordinal);
                 offering.countGrantsBefore(first.waiter);
                 if (offering.takes(first)) {
-                    offer(ordinal);
-                    if (mustPause()) {
-                        return false;
-                    }
+                    claims.offer(ordinal);
+                    serveNodes();
                     first = admittedLike(sample);
                 } else if (fleet.hasRefused(first.waiter)) {
-                    break;
+                    return;
                 }
             }
         }
-        return true;
     }
 
     /**
@@ -447,7 +368,6 @@ final class Offers {
         claims.grant(offering.ordinal(), demand);
         offering.take(demand);
         fleet.onGrant();
-        hasGranted = true;
         demand.ungrantedCount--;
         count(demand, offering.ordinal(), 1);
     }

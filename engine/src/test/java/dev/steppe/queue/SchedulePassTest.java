@@ -77,8 +77,7 @@ final class SchedulePassTest {
     /** Some of these methods fill a cache. */
     @Test
     void callsOnlyMethodsThatRead() {
-        Set<String> reads = new TreeSet<>(
-                """
+        String reads = """
                 Account.budgetBeside Account.holdsAgainst Account.reservations Account.used
                 Calendar.free Calendar.held Calendar.isHeld Calendar.lackOn Calendar.mayRunOn Calendar.outlook
                 Calendar.readCount
@@ -88,10 +87,10 @@ final class SchedulePassTest {
                 Holders.bookedCount Holders.changes Holders.inOrder
                 PlanningBudget.allows PlanningBudget.allowsMore
                 Rivals.competeAt Rivals.hasTurn Rivals.isBelow Rivals.namespaces
-                Waiter.allocationCount Waiter.isAllAtOnce Waiter.replaces Waiter.runMs""".lines().flatMap(line -> Stream.of(line.split(" "))).toList());
+                Waiter.allocationCount Waiter.isAllAtOnce Waiter.replaces Waiter.runMs""";
 
         assertEquals(
-                reads,
+                new TreeSet<>(List.of(reads.split("\\s+"))),
                 targetsOf(type -> Stream.of(type.getMethodCallsFromSelf(), type.getMethodReferencesFromSelf())
                         .flatMap(Collection::stream)));
     }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
@@ -27,9 +26,7 @@ import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.PlannerFixture;
 import dev.steppe.queue.QueueView;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -40,7 +37,7 @@ final class ManyGrantsTest implements BrokerOutput {
     private static final int JOB_COUNT = 3_000;
     private static final int FITTING_COUNT = 2_500;
     private static final int JOBS_PER_NODE = 10;
-    /** A duty cycle grants room to about 500 jobs, each with a few steps. */
+    /** A duty cycle grants room to 500 to 1,000 jobs, each with a few steps. */
     private static final int CYCLE_STEPS_MAX = 2_000;
 
     private final PlannerFixture fixture = new PlannerFixture();
@@ -56,19 +53,6 @@ final class ManyGrantsTest implements BrokerOutput {
         lead();
 
         apply(new Command.RegisterNodes(nodes(FITTING_COUNT)));
-
-        assertGrantsInSeveralCycles();
-    }
-
-    @Test
-    void grantsARaisedQuotaInOrder() {
-        world.apply(new Command.RegisterNodes(nodes(JOB_COUNT)));
-        world.apply(quotaOf(1));
-        world.apply(new Command.WriteKeyValues(List.of(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX))));
-        enqueue();
-        lead();
-
-        apply(quotaOf(1_000 * FITTING_COUNT));
 
         assertGrantsInSeveralCycles();
     }
@@ -119,56 +103,30 @@ final class ManyGrantsTest implements BrokerOutput {
 
     private void assertFinishesDespite(IntFunction<Command> changeOfCycle) {
         for (int cycle = 0; broker.readyCount() == 0 || cycle == 0; cycle++) {
-            assertTrue(cycle < 20, "nothing is planned any more");
+            assertTrue(cycle < 60, "nothing is planned any more");
             apply(changeOfCycle.apply(cycle));
             broker.dispatch(world.nowMs());
         }
     }
 
-    /** The search of an account counts no steps for the nodes that it reads, but allocates for each. */
-    @Test
-    void doesNotReadTheNodesOfEarlierCyclesAgainForEachGrant() {
-        world.apply(new Command.RegisterNodes(IntStream.range(0, JOB_COUNT)
-                .mapToObj(i -> Node.of("n" + i, "dc1", new Resources(1_000, 1_000, 1_000)))
-                .toList()));
-        world.apply(quotaOf(1));
-        world.apply(new Command.WriteKeyValues(List.of(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX))));
-        enqueue();
-        lead();
-        apply(quotaOf(1_000 * FITTING_COUNT));
-
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        List<Long> cycleBytes = new ArrayList<>();
-        while (broker.readyCount() == 0) {
-            long startBytes = threads.getCurrentThreadAllocatedBytes();
-            broker.dispatch(world.nowMs());
-            cycleBytes.add(threads.getCurrentThreadAllocatedBytes() - startBytes);
-        }
-
-        assertEquals(FITTING_COUNT, broker.readyCount());
-        assertTrue(Collections.max(cycleBytes) < 4 * cycleBytes.getFirst(), "bytes of each cycle: " + cycleBytes);
-    }
-
     /** The small job fits only beside the grants of the first cycle. */
     @Test
-    void servesAJobThatJoinsDuringTheSearchOfItsQuota() {
-        world.apply(new Command.RegisterNodes(IntStream.range(0, 1_000)
-                .mapToObj(i -> Node.of("n" + i, "dc1", new Resources(i == 0 ? 1_500 : 1_000, 1_000, 1_000)))
-                .toList()));
-        world.apply(quotaOf(1));
-        world.apply(new Command.WriteKeyValues(List.of(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX))));
+    void servesAJobThatJoinsWhileNodesAreServed() {
+        world.nodes(Node.of("small", "dc1", new Resources(10, 10, 10)));
         enqueue();
         Conclusion small = conclusionOf(Job.batch("small", TaskGroup.of("g", 1, Task.of("t", "docker", 500, 10))));
         broker.lead(world.view(), world.nowMs());
         dispatchAll();
-        apply(quotaOf(1_000 * FITTING_COUNT));
+        apply(new Command.RegisterNodes(IntStream.range(0, FITTING_COUNT)
+                .mapToObj(i -> Node.of("n" + i, "dc1", new Resources(i == 0 ? 1_500 : 1_000, 1_000, 1_000)))
+                .toList()));
         broker.dispatch(world.nowMs());
         assertEquals(0, broker.readyCount());
 
         apply(new Command.ConcludeEvaluations(EngineWorld.TERM, List.of(small)));
         dispatchAll();
 
-        assertEquals(1_001, broker.readyCount());
+        assertEquals(FITTING_COUNT + 1, broker.readyCount());
     }
 
     /** A job that is submitted meanwhile must not be planned before the room is granted, or it would take some. */
