@@ -83,8 +83,6 @@ public final class JobQueue {
     private long idleRowCount;
     /** Whether the matcher has yet to read waiters, or to match for the first time. */
     private boolean isIndexing;
-    /** Whether the published claims are those of an earlier matcher. */
-    private boolean hasNewIndex;
 
     /**
      * {@code wake} receives the id of each blocked evaluation that is to be planned, and calls {@link #woken};
@@ -440,7 +438,6 @@ public final class JobQueue {
         }
         onFinished();
         if (published == null
-                || hasNewIndex
                 || holds.isOwnView(published)
                 || published.view().index() != current.index()
                 || published.claims().roomHolds() != kept
@@ -449,7 +446,6 @@ public final class JobQueue {
             schedule = pastUse == null ? matcher.schedule() : matcher.schedule().with(pastUse.snapshot());
             published = new QueueView(
                     current, matcher.claims(nowMs).beside(holds.byOrdinal()).beside(kept), schedule);
-            hasNewIndex = false;
         }
         if (!extensions.isEmpty() && !matcher.hasBacklog()) { // Else a reservation may be missing that is due.
             wakeExtensions(published.claims(), nowMs);
@@ -469,7 +465,6 @@ public final class JobQueue {
         }
         next.offerEveryNode();
         next.onHolds(holds.byOrdinal(), holds.ordinals());
-        hasNewIndex = true;
         isIndexing = false;
         return true;
     }

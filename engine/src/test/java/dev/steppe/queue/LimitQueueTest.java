@@ -89,6 +89,24 @@ final class LimitQueueTest {
         assertEquals(1, world.live("low").size());
     }
 
+    /** The two wide jobs have different requirements, so the second is not simply next in the line of the first. */
+    @Test
+    void aJobReservesSeatsOnceTheJobAheadNoLongerAwaitsThem() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(1, 100);
+        seats(2);
+        Job first = seated(batch("first", 1, 1), 2).withDatacenters(List.of("dc1", "dc2"));
+        Job small = seated(batch("small", 1, 1), 1).withDatacenters(List.of("dc1", "dc3"));
+        world.run(seated(batch("sweep", 2, 1), 1), small.withPriority(10), first.withPriority(90));
+        world.run(seated(batch("second", 1, 1), 2).withPriority(70));
+
+        world.apply(new Command.StopJob(first.key()));
+        world.settle();
+        world.finish("sweep");
+
+        assertEquals(Set.of("sweep"), world.running());
+    }
+
     @Test
     void aServerWithoutClaimsDoesNotBlameTheNodesForSeatsThatMayBeReserved() {
         world.reserve(ReservationConfig.BY_PRIORITY);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
@@ -14,10 +15,12 @@ import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.planner.EngineWorld;
@@ -25,6 +28,7 @@ import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.PlannerFixture;
+import dev.steppe.queue.FreedRoom;
 import dev.steppe.queue.QueueView;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +111,24 @@ final class ManyGrantsTest implements BrokerOutput {
             apply(changeOfCycle.apply(cycle));
             broker.dispatch(world.nowMs());
         }
+    }
+
+    /** The first job that still waits may be about to get one of the offered nodes. */
+    @Test
+    void namesNoHeirBeforeAllNodesAreServed() {
+        world.nodes(Node.of("small", "dc1", new Resources(10, 10, 10)));
+        enqueue();
+        lead();
+        apply(new Command.RegisterNodes(nodes(FITTING_COUNT)));
+        NodeAmounts freed = NodeAmounts.of(job("ended").groups().getFirst());
+        FreedRoom room =
+                new FreedRoom(world.view().node("n0"), new AllocationId(1, 1), freed, NamedAmounts.NONE, "default", 1, 1);
+
+        broker.dispatch(world.nowMs());
+        assertEquals(List.of(), broker.heirsOf(room, 0));
+
+        dispatchAll();
+        assertEquals("j" + FITTING_COUNT, broker.heirsOf(room, 0).getFirst().job().id());
     }
 
     /** The small job fits only beside the grants of the first cycle. */
