@@ -205,12 +205,13 @@ final class Rivals {
     /**
      * The rivals to which a holder yields after the latest changes; {@code before} itself if nothing differs. A rival
      * that it has held against gets its turn back only when it is below by a whole allocation, so that claims do not
-     * flap.
+     * flap. A holder without slots has no such margin, which it would lend to the other holders of its namespace.
      */
     SortedSet<String> yieldsAfterChanges(Candidate holder, SortedSet<String> before) {
         Shares.Arena arena = arenaOf(holder);
         String namespace = holder.namespace();
         long own = arena.share(namespace);
+        boolean hasMargin = holder.booking.holdsAnything();
         TreeSet<String> after = null;
         for (Set<String> compared : changed.contains(namespace) ? List.of(changed, namespaces()) : List.of(changed)) {
             for (String rival : compared) {
@@ -218,7 +219,7 @@ final class Rivals {
                 boolean yields = !rival.equals(namespace)
                         && waiterCounts.containsKey(rival)
                         && arena.share(rival) <= own
-                        && (hasYielded || arrived.contains(rival) || regainsTurn(rival, holder, arena));
+                        && (hasYielded || !hasMargin || arrived.contains(rival) || regainsTurn(rival, holder, arena));
                 if (yields != hasYielded) {
                     after = after == null ? new TreeSet<>(before) : after;
                     if (yields) {

@@ -75,6 +75,9 @@ final class ScheduleDraft {
         if (before.holdsAnything() && !next.holdsAnything()) {
             onGivenBack(candidate);
         }
+        // The holders that are now ahead of this one may find slots in its room.
+        changes.hasGrown |= before.holdsAnything()
+                && next.precedence().turn() > before.precedence().turn();
     }
 
     /** Both lists are sorted by ordinal. */

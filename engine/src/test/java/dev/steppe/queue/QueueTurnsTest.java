@@ -22,6 +22,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.quota.QuotaLimit;
 import java.util.List;
 import java.util.Map;
@@ -343,6 +344,34 @@ final class QueueTurnsTest {
         }
 
         assertEquals(4, nodeCountOf("large"));
+    }
+
+    /**
+     * The namespace b keeps its turn by its margin when the first wide allocation ends, and loses it with its own
+     * start. The wide job has found no slot until then. The large share of c lets both namespaces reserve all the time.
+     */
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aJobWithoutASlotReservesOnceTheOtherNamespaceHasUsedItsTurn(boolean hasRivalWithoutSlot) {
+        world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));
+        weigh("a", 100);
+        weigh("b", 100);
+        world.register(1, 11);
+        Job web = batch("web", 1, 1).withType(JobType.SERVICE);
+        world.run(in("a", web), in("b", batch("web", 2, 1).withType(JobType.SERVICE)), in("c", web));
+        world.run(in("c", batch("huge", 1, 50)), in("a", batch("wide", 2, 7)), in("b", batch("small", 9, 2.5)));
+        if (hasRivalWithoutSlot) {
+            world.run(in("b", batch("big", 1, 7)));
+        }
+        world.finishAll(new JobKey("a", "wide"));
+        assertEquals(Set.of("small", "web"), world.running());
+
+        for (Allocation small : world.view().allocationsOfJob(new JobKey("b", "small"))) {
+            world.end(small);
+            world.settle();
+        }
+
+        assertEquals(Set.of("web", "wide"), world.running());
     }
 
     private long nodeCountOf(String holder) {

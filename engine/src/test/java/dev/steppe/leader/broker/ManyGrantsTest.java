@@ -121,14 +121,15 @@ final class ManyGrantsTest implements BrokerOutput {
         lead();
         apply(new Command.RegisterNodes(nodes(FITTING_COUNT)));
         NodeAmounts freed = NodeAmounts.of(job("ended").groups().getFirst());
-        FreedRoom room =
-                new FreedRoom(world.view().node("n0"), new AllocationId(1, 1), freed, NamedAmounts.NONE, "default", 1, 1);
+        FreedRoom room = new FreedRoom(
+                world.view().node("n0"), new AllocationId(1, 1), freed, NamedAmounts.NONE, "default", 1, 1);
 
         broker.dispatch(world.nowMs());
         assertEquals(List.of(), broker.heirsOf(room, 0));
 
         dispatchAll();
-        assertEquals("j" + FITTING_COUNT, broker.heirsOf(room, 0).getFirst().job().id());
+        assertEquals(
+                "j" + FITTING_COUNT, broker.heirsOf(room, 0).getFirst().job().id());
     }
 
     /** The small job fits only beside the grants of the first cycle. */
