@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each claim that has changed counts as a change for the holders behind it.
  * </ol>
  *
+ * <p>A change marks the holders of its node or account, and not one position from which all holders search. The budget
+ * pays for only a few searches after each end, and the first holders would always use these up.
+ *
  * <p><b>Example.</b> Gang A holds nodes 1 and 2 for 10:00, and job B behind it holds node 3 for 11:00. Node 3 comes
  * free at 8:00. The pass finds that it is better for A than node 2, so A searches, and holds nodes 1 and 3 for 9:00.
  * That changes nodes 2 and 3. B would now follow A on node 3, so B searches, and holds node 2 for 10:00.
